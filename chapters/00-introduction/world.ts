@@ -239,7 +239,7 @@ export class DiskError extends Error {
 // -------------------------------------------------------------------------------- randomness, logging
 
 export interface Random {
-  /** Returns an integer from 0 (inclusive) to `bound` (exclusive). `bound` is at most 2^32. */
+  /** Returns an integer from 0 (inclusive) to `bound` (exclusive). @throws {RangeError} unless `bound` is 1 to 2^32 */
   integer(bound: number): number;
 }
 

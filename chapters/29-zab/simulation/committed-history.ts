@@ -4,7 +4,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
@@ -45,6 +45,11 @@ export class CommittedHistory {
 
   [Symbol.iterator](): Iterator<Transaction> {
     return this.transactions.values();
+  }
+
+  /** Whether a session's creation has been committed, and its close has not. */
+  isOpen(session: SessionId): boolean {
+    return this.data.sessionTimeoutsMs.has(session);
   }
 
   has(zxid: Zxid): boolean {

@@ -3,19 +3,24 @@
  * traffic between clients and servers with the committed history:
  *
  * - `no-acknowledged-write-is-lost`: an acknowledged write is committed, with the zxid in its reply.
+ * - `replies-belong-to-their-requests`: that transaction came from this request, and not from another with the same xid.
+ * - `writes-commit-in-the-order-sent`: FIFO client order, across connections, and for unanswered writes too.
  * - `writes-are-linearizable`: a write that is sent after another was acknowledged, to any client, commits after it.
  * - `reads-return-committed-data`: a read returns the znode as of the zxid in its reply.
  * - `read-your-writes` and `monotonic-reads`, even after it moves to another server.
  * - `reads-after-sync-are-up-to-date`: it sees every write that was acknowledged, to any client, before the sync was
  *   sent.
  * - `no-watch-is-lost`: a client gets the watch event for a change before it can read the changed znode.
+ *
+ * A server in read-only mode promises none of this, only that it refuses writes (`read-only-servers-refuse-writes`).
  */
 import type { Buffer } from 'node:buffer';
-import type { ConnectResponse, WatcherEvent } from '#05-jute/records/proto.js';
+import type { ConnectRequest, ConnectResponse, WatcherEvent } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { CommittedHistory } from '#29-zab/simulation/committed-history.js';
+import { checkWriteOrder, isResultOf } from '#29-zab/simulation/write-order.js';
 import type { Violation } from '#29-zab/simulation/zab-checker.js';
 import { type Exchange, extractExchanges } from '#simulator/cluster/server/exchanges.js';
 import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
@@ -26,31 +31,47 @@ import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/tra
  * @returns the first violation; null if there is none
  */
 export function checkSessions(entries: readonly TranscriptEntry[], history: CommittedHistory): Violation | null {
-  const exchanges = extractExchanges(entries).filter(isCompleted);
+  const exchanges = extractExchanges(entries).filter(isCompleted).filter(isReplicated);
   const exchangeByReply = new Map(exchanges.map((exchange) => [exchange.entry, exchange]));
-  const latestWriteBefore = indexCompletedWrites(exchanges);
+  const latestWriteBefore = indexCompletedWrites(exchanges.filter(({ error }) => error !== ErrorCode.NotReadOnly));
   const sessions = new Map<SessionId, SessionView>();
-  const connections = new Map<number, SessionView>();
+  const handshakes = new Map<number, ConnectRequest>();
+  /** Null for a connection to a read-only server. */
+  const connections = new Map<number, SessionView | null>();
   for (const entry of entries) {
     if (entry.kind !== 'packet' || entry.arrivedMs === null) continue;
-    if (entry.packet.kind === 'connectResponse') {
-      const { sessionId } = entry.packet.details.record as ConnectResponse;
+    const { packet, connection } = entry;
+    if (packet.kind === 'connectRequest') handshakes.set(connection, packet.details.record as ConnectRequest);
+    else if (packet.kind === 'connectResponse') {
+      const { sessionId, readOnly } = packet.details.record as ConnectResponse;
+      // A new process that resumes a session has seen nothing, and has no watches.
+      if (readOnly || handshakes.get(connection)?.lastZxidSeen === NO_ZXID) sessions.delete(sessionId);
       const view = sessions.get(sessionId) ?? new SessionView(history);
       sessions.set(sessionId, view);
-      connections.set(entry.connection, view);
-    } else if (entry.packet.kind === 'event') connections.get(entry.connection)?.onWatchEvent(entry);
+      connections.set(connection, readOnly ? null : view);
+    } else if (packet.kind === 'event') connections.get(connection)?.onWatchEvent(entry);
     const exchange = exchangeByReply.get(entry);
-    const violation =
-      exchange &&
-      (checkRealTimeOrder(exchange, latestWriteBefore) ?? connections.get(entry.connection)?.checkReply(exchange));
+    if (exchange === undefined) continue;
+    const view = connections.get(connection);
+    const violation = view
+      ? (checkRealTimeOrder(exchange, latestWriteBefore) ?? view.checkReply(exchange))
+      : checkReadOnlyReply(exchange);
     if (violation) return { ...violation, atMs: entry.arrivedMs };
   }
-  return null;
+  return checkWriteOrder(entries, history);
 }
+
+const checkReadOnlyReply = (exchange: Exchange): Violation | null =>
+  exchange.isWrite && exchange.error === ErrorCode.OK
+    ? { invariant: 'read-only-servers-refuse-writes', details: formatExchange(exchange) }
+    : null;
 
 type CompletedExchange = Exchange & { readonly repliedMs: number };
 
 const isCompleted = (exchange: Exchange): exchange is CompletedExchange => exchange.repliedMs !== null;
+
+/** Closing a local session takes no transaction, and a client cannot tell which kind of session it has. */
+const isReplicated = ({ opcode }: Exchange): boolean => opcode !== OpCode.closeSession;
 
 /** Checks that a write or a sync is ordered after every write that was acknowledged before it was sent. */
 function checkRealTimeOrder(exchange: Exchange, latestWriteBefore: (ms: number) => Exchange | null): Violation | null {
@@ -128,10 +149,11 @@ class SessionView {
     return null;
   }
 
-  private checkWrite({ session, zxid, entry }: Exchange): string | null {
-    const header = this.history.at(zxid)?.header;
-    const isCommitted = header?.clientId === session && header.cxid === entry.packet.details.header?.xid;
-    return isCommitted ? null : 'no-acknowledged-write-is-lost';
+  private checkWrite({ session, zxid, entry, request }: Exchange): string | null {
+    const transaction = this.history.at(zxid);
+    if (transaction?.header.clientId !== session || transaction.header.cxid !== entry.packet.details.header?.xid)
+      return 'no-acknowledged-write-is-lost';
+    return isResultOf(transaction, request) ? null : 'replies-belong-to-their-requests';
   }
 
   private checkRead({ opcode, request, reply, error, zxid }: Exchange): string | null {

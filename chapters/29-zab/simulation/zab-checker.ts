@@ -11,7 +11,7 @@
  * When a quorum persists a new leader's history, all of that history is committed, including proposals that the
  * previous leader never committed.
  */
-import { hex, type Zxid } from '#06-network-protocol/ids.js';
+import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { CommittedHistory } from '#29-zab/simulation/committed-history.js';
@@ -47,6 +47,20 @@ export class ZabChecker {
   /** How many transactions were proposed and never committed. */
   get discardedCount(): number {
     return this.proposals.size - this.history.length;
+  }
+
+  /** The transaction that was proposed with this zxid; undefined if there is none. */
+  proposal(zxid: Zxid): LoggedTxn | undefined {
+    return this.proposals.get(zxid);
+  }
+
+  /** Whether a log that ends with `last` includes a transaction, which is `last` itself or was proposed before it. */
+  includes(last: Zxid, wanted: Zxid): boolean {
+    let zxid = last;
+    // Within an epoch and within the committed history, a higher zxid implies all lower ones.
+    while (zxid > wanted && epochOf(zxid) !== epochOf(wanted) && !this.history.has(zxid))
+      zxid = this.proposals.get(zxid)?.previous ?? NO_ZXID;
+    return zxid >= wanted && (epochOf(zxid) === epochOf(wanted) || this.history.has(wanted));
   }
 
   onEvent(event: ZabEvent): void {

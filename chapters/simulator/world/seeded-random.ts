@@ -6,6 +6,7 @@
  * change the values that the others get.
  */
 import type { Random } from '#00-introduction/world.js';
+import { checkRandomBound } from '#runtime/random-bound.js';
 
 const TWO_POW_32 = 2 ** 32;
 
@@ -31,12 +32,19 @@ export class SeededRandom implements Random {
     return new SeededRandom(`${this.path}/${name}`);
   }
 
+  /** @throws {RangeError} unless the bound is an integer from 1 to 2^32 */
   integer(bound: number): number {
+    checkRandomBound(bound);
     // Rejection sampling avoids modulo bias.
     const limit = TWO_POW_32 - (TWO_POW_32 % bound);
     let sample = this.next();
     while (sample >= limit) sample = this.next();
     return sample % bound;
+  }
+
+  /** @param items at least one */
+  pick<T>(items: readonly T[]): T {
+    return items[this.integer(items.length)] as T;
   }
 
   /** Returns true with the given probability, from 0 to 1. Always draws exactly once, so later draws are unaffected. */

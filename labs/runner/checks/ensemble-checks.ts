@@ -35,7 +35,7 @@ export async function expectGuaranteesHold(
   plan: EnsemblePlan,
   makeRoles: RolesFactory = createServerRoles,
 ): Promise<EnsembleFaultRun> {
-  const run = new EnsembleFaultRun(plan, makeRoles);
+  const run = new EnsembleFaultRun(plan, makeRoles, false);
   attempt.observe(new ObservedEnsemble(run));
   await run.run();
   // An exception, such as that of an unwritten gap, comes first: the checker misjudges a server that it has interrupted.
@@ -104,6 +104,8 @@ const SAFETY_GUARANTEES: Readonly<Record<string, SafetyInvariant>> = {
   'reads-after-sync-are-up-to-date': 'consistent-order',
   'read-your-writes': 'consistent-order',
   'monotonic-reads': 'consistent-order',
+  'writes-commit-in-the-order-sent': 'consistent-order',
+  'replies-belong-to-their-requests': 'at-most-once',
   'no-watch-is-lost': 'no-watch-is-lost',
 };
 

@@ -5,6 +5,8 @@
 import type { Random } from '#00-introduction/world.js';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import type { ConnectOptions } from '#10-client-cnxn/connect.js';
+import { deferred } from '#runtime/deferred.js';
 import {
   ConnectError,
   type SimulatedEnsemble,
@@ -12,24 +14,40 @@ import {
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const REGISTERS = ['/one', '/two', '/three'];
-const MAX_CONCURRENT_REQUESTS = 4;
 const MAX_PAUSE_MS = 400;
-/** Short enough that sessions sometimes expire. */
-const SESSION_TIMEOUT_MS = 4000;
+
+export interface ClientProfile {
+  readonly isWriter: boolean;
+  readonly sessionTimeoutMs: number;
+  readonly maxConcurrentRequests: number;
+  /** Shorter values are padded to this length. */
+  readonly valueBytes: number;
+  readonly canBeReadOnly: boolean;
+}
+
+const DEFAULT_PROFILE: ClientProfile = {
+  isWriter: true,
+  // Short enough that sessions sometimes expire.
+  sessionTimeoutMs: 4000,
+  maxConcurrentRequests: 4,
+  valueBytes: 0,
+  canBeReadOnly: false,
+};
 
 export class ClientWorkload {
   readonly name: string;
   private readonly zoo: SimulatedEnsemble;
   private readonly random: Random;
-  private readonly isWriter: boolean;
+  private readonly profile: ClientProfile;
+  private readonly done = deferred();
+  private zooKeeper: ZooKeeper | null = null;
   private isStopped = false;
   private writeCount = 0;
 
-  /** @param isWriter false for a read-only client */
-  constructor(zoo: SimulatedEnsemble, name: string, isWriter = true) {
+  constructor(zoo: SimulatedEnsemble, name: string, profile: Partial<ClientProfile> = {}) {
     this.zoo = zoo;
     this.name = name;
-    this.isWriter = isWriter;
+    this.profile = { ...DEFAULT_PROFILE, ...profile };
     this.random = zoo.simulation.random.fork(name);
   }
 
@@ -38,18 +56,37 @@ export class ClientWorkload {
   }
 
   /** Resolves after `stop`, once the client has read every register a final time. */
-  async run(): Promise<void> {
-    for (;;) {
-      const zooKeeper = await ignoreClientErrors(this.zoo.connect(this.name, { sessionTimeoutMs: SESSION_TIMEOUT_MS }));
-      if (zooKeeper && (await this.runSession(zooKeeper))) return;
+  run(): Promise<void> {
+    this.runProcess().then(this.done.resolve, this.done.reject);
+    return this.done.promise;
+  }
+
+  /** Kills the process. The next one resumes its session by ID and password, and numbers its requests from 1 again. */
+  restart(): void {
+    const { zooKeeper } = this;
+    const machine = this.zoo.simulation.machine(this.name);
+    machine.kill();
+    machine.restart();
+    const session = zooKeeper ? { id: zooKeeper.sessionId, password: zooKeeper.sessionPassword } : undefined;
+    this.runProcess(session).then(this.done.resolve, this.done.reject);
+  }
+
+  /** If the process is killed, its calls never settle, and neither does this one. */
+  private async runProcess(session?: ConnectOptions['session']): Promise<void> {
+    for (let resumed = session; ; resumed = undefined) {
+      // The final reads need a server with a quorum, and a session that outlasts a slow disk.
+      const { sessionTimeoutMs, canBeReadOnly } = this.isStopped ? DEFAULT_PROFILE : this.profile;
+      const options = { sessionTimeoutMs, canBeReadOnly, ...(resumed && { session: resumed }) };
+      this.zooKeeper = await ignoreClientErrors(this.zoo.connect(this.name, options));
+      if (this.zooKeeper && (await this.runSession(this.zooKeeper, resumed === undefined))) return;
     }
   }
 
   /** @returns false if the session ended before the final reads */
-  private async runSession(zooKeeper: ZooKeeper): Promise<boolean> {
-    for (const register of REGISTERS) await ignoreClientErrors(zooKeeper.create(register));
+  private async runSession(zooKeeper: ZooKeeper, isNew: boolean): Promise<boolean> {
+    if (isNew) for (const register of REGISTERS) await ignoreClientErrors(zooKeeper.create(register));
     while (!this.isStopped) {
-      const replies = Array.from({ length: 1 + this.random.integer(MAX_CONCURRENT_REQUESTS) }, () =>
+      const replies = Array.from({ length: 1 + this.random.integer(this.profile.maxConcurrentRequests) }, () =>
         this.sendRandomRequest(zooKeeper),
       );
       await Promise.all(replies.map(ignoreClientErrors));
@@ -62,9 +99,14 @@ export class ClientWorkload {
     return (await ignoreClientErrors(Promise.all([zooKeeper.sync(), ...reads]))) !== null;
   }
 
+  /** Unique, so that the checker can tell which request a transaction came from. */
+  private nextValue(): string {
+    return `${this.name} ${++this.writeCount}`.padEnd(this.profile.valueBytes);
+  }
+
   private async sendRandomRequest(zooKeeper: ZooKeeper): Promise<unknown> {
     const register = REGISTERS[this.random.integer(REGISTERS.length)] as string;
-    switch (this.random.integer(this.isWriter ? 8 : 3)) {
+    switch (this.random.integer(this.profile.isWriter ? 8 : 3)) {
       case 0:
         return zooKeeper.getData(register);
       case 1:
@@ -75,11 +117,11 @@ export class ClientWorkload {
         return zooKeeper.create(`/${this.name}-`, '', { mode: CreateMode.ephemeralSequential });
       case 4:
         return zooKeeper.multi([
-          { op: 'setData', path: register, data: `${this.name} ${++this.writeCount}` },
+          { op: 'setData', path: register, data: this.nextValue() },
           { op: 'check', path: REGISTERS[0] as string, version: -1 },
         ]);
       default:
-        return zooKeeper.setData(register, `${this.name} ${++this.writeCount}`);
+        return zooKeeper.setData(register, this.nextValue());
     }
   }
 }

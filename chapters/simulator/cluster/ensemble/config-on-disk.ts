@@ -10,7 +10,7 @@ import { type PeerConfiguration, readConfiguration } from '#08-cluster-startup/c
 import { formatQuorumServer } from '#14-leader-election/quorum-server.js';
 import { replaceFile } from '#runtime/atomic-file.js';
 
-const ZOO_CFG = '/conf/zoo.cfg';
+export const ZOO_CFG = '/conf/zoo.cfg';
 
 /**
  * @param initial the configuration for the first start; its static settings apply to every start

@@ -1,8 +1,14 @@
 /** Injects the faults of a plan into a simulated ensemble, and heals them. */
 
 import { FaultInjector, type FaultTarget } from '#simulator/cluster/election/fault-injector.js';
+import type { Stall } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import type { EnsembleFault, EnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import type { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { aimAt, type Occurrence } from '#simulator/cluster/ensemble/protocol-events.js';
+import {
+  ELECTION_PORT,
+  type SimulatedEnsemble,
+  type SimulatedMember,
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { type DiskFaults, HEALTHY_DISK } from '#simulator/world/disk/simulated-disk.js';
 
 /** How often a pending disk wipe checks whether the servers have converged. */
@@ -10,23 +16,34 @@ const POLL_INTERVAL_MS = 500;
 /** Longer than any fsync takes. */
 const FINAL_RESTART_DELAY_MS = 10_000;
 const MAX_FREE_BYTES = 4000;
+const SLOW_CLIENT_MS = [50, 600] as const;
+/** About the time that a new connection's handshake takes. */
+const MAX_OVERTAKEN_MS = 8;
 
 const SLOW_DISK: Partial<DiskFaults> = { syncMs: [5, 300], writeMs: [5, 100] };
+
+type ClientFault = Extract<EnsembleFault, { readonly client: number }>;
 
 export class EnsembleFaultInjector {
   /** The number of disks that were replaced with empty ones. */
   wipedDisks = 0;
+  /** The servers that have crashed for good. */
+  readonly lostServers = new Set<SimulatedMember>();
+  /** Restarts the process on a client machine. */
+  restartClient: (name: string) => void = () => {};
   private readonly zoo: SimulatedEnsemble;
   private readonly disks: EnsemblePlan['disks'];
   private readonly clients: readonly string[];
   private readonly isConverged: () => boolean;
   private readonly baseInjector: FaultInjector;
+  /** The faults that wait for their trigger, each with the number of occurrences so far. */
+  private readonly armed = new Map<EnsembleFault, number>();
   private isStopped = false;
 
   /**
    * @param disks their speed in the absence of faults
    * @param clients the names of the client machines
-   * @param isConverged whether all servers are serving and have applied the same transactions
+   * @param isConverged whether all servers have the same transactions, so that one may lose its disk
    */
   constructor(
     zoo: SimulatedEnsemble,
@@ -39,7 +56,7 @@ export class EnsembleFaultInjector {
     this.clients = clients;
     for (const { machine } of zoo.members) if (disks === 'slow') Object.assign(machine.disk.faults, SLOW_DISK);
     this.isConverged = isConverged;
-    const servers = new Map(zoo.members.map((member) => [member.id, toFaultTarget(member)]));
+    const servers = new Map(zoo.members.map((member) => [member.id, this.toFaultTarget(member)]));
     const server = (id: number | bigint): FaultTarget => servers.get(zoo.member(id).id) as FaultTarget;
     this.baseInjector = new FaultInjector({
       simulation: zoo.simulation,
@@ -52,24 +69,73 @@ export class EnsembleFaultInjector {
   }
 
   inject(fault: EnsembleFault): void {
+    if (fault.trigger) this.armed.set(fault, 0);
+    else this.strike(fault);
+  }
+
+  /** Fires the triggers that wait for this step of the protocol. */
+  onOccurrence(occurrence: Occurrence | null): void {
+    for (const [fault, count] of this.armed) {
+      const { trigger } = fault;
+      if (occurrence === null || trigger?.event !== occurrence.event) continue;
+      if (count + 1 < trigger.skips + trigger.times) this.armed.set(fault, count + 1);
+      else this.armed.delete(fault);
+      if (count < trigger.skips) continue;
+      // Without a delay, this still precedes the end of the server's turn, in which its packets leave.
+      this.zoo.simulation.schedule(trigger.delayMs, () => this.isStopped || this.strike(aimAt(fault, occurrence)));
+    }
+  }
+
+  /** Ends all faults. Lost servers stay down. */
+  healAll(): void {
+    this.isStopped = true;
+    this.armed.clear();
+    this.baseInjector.healAll([]);
+    for (const member of this.zoo.members) this.repair(member);
+    // An fsync that is still in flight may yet fail and stop its server.
+    this.zoo.simulation.schedule(FINAL_RESTART_DELAY_MS, () => this.startAll());
+    this.reviveUntilQuorum();
+  }
+
+  private strike(fault: EnsembleFault): void {
+    if ('client' in fault) this.strikeClient(fault);
+    else this.strikeServers(fault);
+  }
+
+  private strikeServers(fault: Exclude<EnsembleFault, ClientFault>): void {
     const { zoo } = this;
+    const { network } = zoo.simulation;
     const scheduleUndo = (undo: () => void): void => {
       zoo.simulation.schedule(fault.forMs, undo);
     };
     switch (fault.kind) {
       case 'power loss':
         for (const member of zoo.members) member.crash();
-        scheduleUndo(() => zoo.members.forEach(start));
+        scheduleUndo(() => this.startAll());
         return;
       case 'lost connections':
         for (const { machine } of zoo.members) {
-          for (const client of this.clients) zoo.simulation.network.breakConnections(machine.name, client);
+          for (const client of this.clients) network.breakConnections(machine.name, client);
         }
         return;
       case 'interrupted start':
         this.interruptStart(zoo.member(fault.server), fault.afterSteps);
-        scheduleUndo(() => start(zoo.member(fault.server)));
+        scheduleUndo(() => this.start(zoo.member(fault.server)));
         return;
+      case 'permanent crash':
+        this.lostServers.add(zoo.member(fault.server));
+        zoo.member(fault.server).crash();
+        return;
+      case 'silent crash':
+      case 'stalled connections':
+      case 'half-open connections': {
+        const { name } = zoo.member(fault.server).machine;
+        this.stall(name, fault);
+        if (fault.kind === 'silent crash') this.baseInjector.inject({ ...fault, kind: 'crash' });
+        if (fault.kind === 'half-open connections')
+          for (const peer of this.machines) network.breakConnections(name, peer);
+        return;
+      }
       case 'wiped disk':
         this.wipe(zoo.member(fault.server));
         return;
@@ -87,12 +153,53 @@ export class EnsembleFaultInjector {
     }
   }
 
-  healAll(): void {
-    this.isStopped = true;
-    this.baseInjector.healAll([]);
-    for (const member of this.zoo.members) this.repair(member);
-    // An fsync that is still in flight may yet fail and stop its server.
-    this.zoo.simulation.schedule(FINAL_RESTART_DELAY_MS, () => this.zoo.members.forEach(start));
+  private strikeClient(fault: ClientFault): void {
+    const { simulation, members } = this.zoo;
+    const { network } = simulation;
+    const client = this.clients[fault.client - 1] as string;
+    const setLatencies = (latencyMs: readonly [number, number]): void => {
+      for (const { machine } of members) network.setLatency(client, machine.name, latencyMs);
+    };
+    if ('stallMs' in fault) this.stall(client, fault);
+    if (fault.kind === 'client crash' || fault.kind === 'silent client crash') this.restartClient(client);
+    else if (fault.kind === 'client partition') {
+      network.isolate(client);
+      simulation.schedule(fault.forMs, () => network.heal(client));
+    } else if (fault.kind === 'slow client') {
+      setLatencies(SLOW_CLIENT_MS);
+      simulation.schedule(fault.forMs, () => setLatencies(network.conditions.latencyMs));
+    }
+  }
+
+  private stall(from: string, { stallMs, endsWhenOvertaken }: Stall): void {
+    const { simulation } = this.zoo;
+    const releases = new Map(this.machines.map((to) => [to, simulation.network.stallConnections(from, to)]));
+    const stopListening = simulation.onEvent((event) => {
+      if (!endsWhenOvertaken || event.kind !== 'open' || event.from !== from || event.port === ELECTION_PORT) return;
+      simulation.schedule(simulation.random.betweenMs([0, MAX_OVERTAKEN_MS]), () => releases.get(event.to)?.());
+    });
+    simulation.schedule(stallMs, () => {
+      stopListening();
+      for (const release of releases.values()) release();
+    });
+  }
+
+  private get machines(): string[] {
+    return [...this.zoo.members.map(({ machine }) => machine.name), ...this.clients];
+  }
+
+  /** Restarts lost servers while the rest are not a quorum of every configuration that one of them uses. */
+  private reviveUntilQuorum(): void {
+    const [lost] = this.lostServers;
+    if (lost === undefined) return;
+    const remaining = this.zoo.members.filter((member) => !this.lostServers.has(member));
+    const ids = new Set(remaining.map(({ id }) => id));
+    const verdicts = remaining.flatMap(({ peer }) => peer?.membership.containsQuorum(ids) ?? []);
+    if (remaining.length === 0 || verdicts.includes(false)) {
+      this.lostServers.delete(lost);
+      this.start(lost);
+    }
+    this.zoo.simulation.schedule(POLL_INTERVAL_MS, () => this.reviveUntilQuorum());
   }
 
   private injectDiskFault(
@@ -106,7 +213,7 @@ export class EnsembleFaultInjector {
 
   private interruptStart(member: SimulatedMember, afterSteps: number): void {
     member.crash();
-    start(member);
+    this.start(member);
     let steps = 0;
     const stopListening = this.zoo.simulation.onEvent((event) => {
       const isStep = 'path' in event && event.machine === member.machine.name;
@@ -118,7 +225,7 @@ export class EnsembleFaultInjector {
 
   private repair(member: SimulatedMember): void {
     Object.assign(member.machine.disk.faults, HEALTHY_DISK, this.disks === 'slow' ? SLOW_DISK : {});
-    start(member);
+    this.start(member);
   }
 
   private wipe(member: SimulatedMember): void {
@@ -130,24 +237,28 @@ export class EnsembleFaultInjector {
     member.crash();
     member.machine.disk.replace();
     this.wipedDisks++;
-    start(member);
+    this.start(member);
   }
-}
 
-function start(member: SimulatedMember): void {
-  // The error is available in `member.failure`.
-  if (member.peer === null) member.start().catch(() => {});
-}
+  private startAll(): void {
+    for (const member of this.zoo.members) this.start(member);
+  }
 
-function toFaultTarget(member: SimulatedMember): FaultTarget {
-  return {
-    id: member.id,
-    machine: member.machine,
-    start: () => start(member),
-    crash: () => member.crash(),
-    resetVolatileState: () => {
-      member.kill();
-      start(member);
-    },
-  };
+  private start(member: SimulatedMember): void {
+    // The error is available in `member.failure`.
+    if (member.peer === null && !this.lostServers.has(member)) member.start().catch(() => {});
+  }
+
+  private toFaultTarget(member: SimulatedMember): FaultTarget {
+    return {
+      id: member.id,
+      machine: member.machine,
+      start: () => this.start(member),
+      crash: () => member.crash(),
+      resetVolatileState: () => {
+        member.kill();
+        this.start(member);
+      },
+    };
+  }
 }

@@ -2,9 +2,10 @@
  * Runs an ensemble plan: clients work continuously while the faults are injected, then all faults are healed and the
  * ensemble must recover. A failing plan can be shrunk to a minimal one.
  *
- * Invariants, in addition to those of `ZabChecker` and `checkSessions`:
+ * Invariants, in addition to those of `ZabChecker`, `StateChecker` and `checkSessions`:
  *
- * - `ensemble-recovers`: soon after the faults are healed, all servers are serving, have caught up, and answer clients.
+ * - `ensemble-recovers`: soon after the faults are healed, all running servers are serving, have caught up, and answer
+ *   clients, even if a minority stays down.
  * - `replicas-converge`: servers that have applied the same zxid have the same tree.
  * - `no-ephemeral-outlives-its-session`, on any server.
  * - `only-disk-errors-stop-a-server`.
@@ -14,26 +15,28 @@ import { DiskError } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { createServerRoles, type QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import type { Roles } from '#08-cluster-startup/role.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
+import { Leader } from '#17-leader/leader.js';
+import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
 import { type Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
 import { instrumentMember, type ZabEvent } from '#29-zab/simulation/zab-event.js';
 import { ClientWorkload } from '#simulator/cluster/ensemble/client-workload.js';
 import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
 import { type EnsemblePlan, shrinkCandidates } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { clientProfileOf, ensembleOptionsOf, leaveZxids } from '#simulator/cluster/ensemble/ensemble-setup.js';
+import { occurrenceAtClient, occurrenceInZab, occurrenceOnDisk } from '#simulator/cluster/ensemble/protocol-events.js';
 import { ReconfigNemesis } from '#simulator/cluster/ensemble/reconfig-nemesis.js';
 import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { StateChecker } from '#simulator/cluster/ensemble/state-checker.js';
 import { Transcript } from '#simulator/cluster/server/transcript.js';
-import { DEFAULT_NETWORK, FAULTY_NETWORK, IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { shrinkPlan } from '#simulator/world/shrink-plan.js';
 
 export type RolesFactory = (peer: Pick<QuorumPeer, 'member'>) => Roles;
 
-/** Short, so that most faults outlast the servers' timeouts of a few ticks and have an effect. */
-const TICK_MS = 500;
-const OBSERVER_MASTER_PORT = 2191;
-const MANY_FILES = { snapCount: 20, txnLogSizeLimitBytes: 2000 };
 /** A healthy ensemble recovers within this time. */
 const RECOVERY_LIMIT_MS = 120_000;
+const MAX_ZXIDS_BEFORE_ROLLOVER = 100;
 
 /** @param createRoles replaces the servers' roles, for testing that the checkers catch defects */
 export async function runEnsemblePlan(
@@ -41,7 +44,10 @@ export async function runEnsemblePlan(
   createRoles: RolesFactory = createServerRoles,
 ): Promise<EnsembleFaultRun> {
   const run = new EnsembleFaultRun(plan, createRoles);
-  await run.run();
+  await run.run().catch((error: Error) => {
+    // Such as a malformed reply, an exception that nothing catches, or an endless exchange of messages.
+    run.violation = { invariant: 'the-run-completes', details: `${error.name}: ${error.message}` };
+  });
   return run;
 }
 
@@ -75,38 +81,38 @@ export class EnsembleFaultRun {
   /** The first violation; null if every invariant held. */
   violation: Violation | null = null;
   readonly nemesis: ReconfigNemesis | null;
+  readonly stateChecker: StateChecker | null;
   private readonly clients: readonly ClientWorkload[];
 
-  constructor(plan: EnsemblePlan, createRoles: RolesFactory) {
+  /** @param checksState false for a lab, whose file may keep other state, and whose report shows the harm to a client */
+  constructor(plan: EnsemblePlan, createRoles: RolesFactory, checksState = true) {
     this.plan = plan;
-    const { seed, participants, observers, clients } = plan;
-    const network = { ideal: IDEAL_NETWORK, normal: DEFAULT_NETWORK, faulty: FAULTY_NETWORK }[plan.network];
-    const server = { tickTimeMs: TICK_MS, skipAcl: plan.reconfig, ...(plan.files === 'many' && MANY_FILES) };
-    const roles = instrumentRoles(createRoles, (event) => this.record(event));
-    this.zoo = new SimulatedEnsemble({
-      seed,
-      participants,
-      observers,
-      network,
-      roles,
-      server,
-      peer: {
-        reconfigEnabled: plan.reconfig,
-        ...(plan.observerSource === 'followers' && { observerMasterPort: OBSERVER_MASTER_PORT }),
-      },
+    const roles = instrumentRoles(this.withLeaderHook(createRoles), (event) => this.record(event));
+    const zoo = new SimulatedEnsemble({ ...ensembleOptionsOf(plan), roles });
+    this.zoo = zoo;
+    this.nemesis = plan.reconfig ? new ReconfigNemesis(zoo) : null;
+    this.stateChecker = checksState ? new StateChecker(zoo, this.checker) : null;
+    this.transcript = new Transcript(zoo.simulation, CLIENT_PORT, (entry) => {
+      this.stateChecker?.onPacket(entry);
+      this.faults.onOccurrence(occurrenceAtClient(entry));
     });
-    this.nemesis = plan.reconfig ? new ReconfigNemesis(this.zoo) : null;
-    this.transcript = new Transcript(this.zoo.simulation, CLIENT_PORT);
-    this.clients = Array.from({ length: clients }, (_, i) => new ClientWorkload(this.zoo, `client${i + 1}`, i !== 1));
-    const names = this.clients.map(({ name }) => name);
-    this.faults = new EnsembleFaultInjector(this.zoo, plan.disks, names, () => this.isConverged);
+    const names = Array.from({ length: plan.clients }, (_, index) => `client${index + 1}`);
+    this.clients = names.map((name, index) => new ClientWorkload(zoo, name, clientProfileOf(plan, index)));
+    const mayWipe = (): boolean => this.isConverged && (this.stateChecker?.isAnyDiskExpendable ?? true);
+    this.faults = new EnsembleFaultInjector(zoo, plan.disks, names, mayWipe);
+    this.faults.restartClient = (name) => this.clients[names.indexOf(name)]?.restart();
+    zoo.simulation.onEvent((event) => this.faults.onOccurrence(occurrenceOnDisk(event)));
   }
 
   async run(): Promise<void> {
-    const { zoo, plan, faults, checker } = this;
-    const clients = [...this.clients, ...(this.nemesis ? [this.nemesis] : [])];
+    const { zoo, plan, faults, checker, stateChecker, nemesis } = this;
+    const clients = [...this.clients, ...(nemesis ? [nemesis] : [])];
     const { simulation } = zoo;
-    const hasViolation = (): boolean => checker.violation !== null || this.unexpectedStop !== null;
+    const findViolation = (): Violation | null => {
+      stateChecker?.check();
+      return checker.violation ?? stateChecker?.violation ?? this.unexpectedStop;
+    };
+    const hasViolation = (): boolean => findViolation() !== null;
     zoo.startAll().catch(() => {});
     for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
     let activeClients = clients.length;
@@ -117,21 +123,45 @@ export class EnsembleFaultRun {
     // Stop at a violation, so that the transcript ends with its cause.
     if (!hasViolation()) {
       faults.healAll();
-      for (const client of clients) client.stop();
+      for (const client of this.clients) client.stop();
+      // The original membership may have no quorum without the lost servers, and weights cannot be restored one by one.
+      nemesis?.stop(faults.lostServers.size === 0 && !plan.features.includes('weights'));
       await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
     }
-    this.violation = checker.violation ?? this.unexpectedStop ?? this.checkFinalState(isDone());
+    this.violation = findViolation() ?? this.checkFinalState(isDone());
     this.violation ??= checkSessions(this.transcript.entries, checker.history);
   }
 
   private record(event: ZabEvent): void {
     this.events.push(Object.assign(event, { atMs: this.zoo.simulation.nowMs }));
     this.checker.onEvent(event);
+    const isServing = this.zoo.member(event.server).peer?.server != null;
+    this.faults.onOccurrence(occurrenceInZab(event, isServing));
   }
 
-  /** Whether all servers are serving and have applied every committed transaction. */
+  /** Passes each leader that starts to broadcast to the state checker, and may bring it close to its last zxid. */
+  private withLeaderHook(createRoles: RolesFactory): RolesFactory {
+    const onBroadcastStart = (id: ServerId, server: LeaderZooKeeperServer): void => {
+      const { random } = this.zoo.simulation;
+      this.stateChecker?.onBroadcastStart(id, server);
+      if (this.plan.features.includes('zxid rollover') && this.zoo.simulation.nowMs < this.plan.durationMs)
+        leaveZxids(server, random.integer(MAX_ZXIDS_BEFORE_ROLLOVER));
+    };
+    return (peer) => {
+      const roles = createRoles(peer);
+      const leading: Roles['leading'] = (vote) => {
+        const role = roles.leading(vote);
+        if (role instanceof Leader)
+          void role.broadcastStarted.promise.then(({ server }) => onBroadcastStart(vote.leader, server));
+        return role;
+      };
+      return { ...roles, leading };
+    };
+  }
+
+  /** Whether all servers but the lost ones are serving and have applied every committed transaction. */
   private get isConverged(): boolean {
-    const { members } = this.zoo;
+    const members = this.zoo.members.filter((member) => !this.faults.lostServers.has(member));
     const { lastZxid } = this.checker.history;
     // An observer that syncs from a follower may name an outdated leader and still be up to date.
     const others = members.filter(({ state }) => state !== 'observing');

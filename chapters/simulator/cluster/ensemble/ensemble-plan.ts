@@ -3,8 +3,34 @@
  * seed, and can be shrunk after a failed run.
  */
 
-import { FAULT_KINDS, formatFault, type PlannedFault, randomFault } from '#simulator/cluster/election/election-plan.js';
+import { FAULT_KINDS } from '#simulator/cluster/election/election-plan.js';
+import {
+  type EnsembleFault,
+  type FaultKind,
+  formatEnsembleFault,
+  MAX_FAULT_MS,
+  MAX_STALL_MS,
+  RUN_DURATION_MS,
+  randomEnsembleFault,
+} from '#simulator/cluster/ensemble/ensemble-fault.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
+
+export type { EnsembleFault, FaultKind };
+
+/** What a run may turn on besides the usual configuration. `ensemble-setup.ts` says what each one does. */
+export const FEATURES = [
+  'an oracle',
+  'weights',
+  'new servers',
+  'a single voter allowed',
+  'read-only mode',
+  'local sessions',
+  'short sessions',
+  'zxid rollover',
+  'heavy load',
+] as const;
+
+export type Feature = (typeof FEATURES)[number];
 
 export interface EnsemblePlan {
   readonly seed: number;
@@ -21,32 +47,12 @@ export interface EnsemblePlan {
   readonly files: 'few' | 'many';
   /** Whether a client continuously reconfigures the ensemble. */
   readonly reconfig: boolean;
+  readonly features: readonly Feature[];
   /** How long the clients work. All faults start within this time. */
   readonly durationMs: number;
   /** Ordered by start time. */
   readonly faults: readonly EnsembleFault[];
 }
-
-export type EnsembleFault = PlannedFault | DataFault;
-
-/** Faults that involve disks or clients, which election plans do not have. */
-export type DataFault = { readonly atMs: number; readonly forMs: number } & (
-  | { readonly kind: 'power loss' } // Affects all servers at once.
-  | { readonly kind: 'fsync error' | 'full disk' | 'slow disk'; readonly server: number }
-  /** The disk completes nothing. A server that waits for it on its event loop freezes. */
-  | { readonly kind: 'stalled disk'; readonly server: number }
-  /**
-   * Restarts a server with an empty disk. The wipe waits until all servers have converged, because a quorum that
-   * includes a wiped server could otherwise lose committed writes.
-   */
-  | { readonly kind: 'wiped disk'; readonly server: number }
-  /** Restarts a server and crashes it again after `afterSteps` disk operations. */
-  | { readonly kind: 'interrupted start'; readonly server: number; readonly afterSteps: number }
-  /** All clients lose their connections. */
-  | { readonly kind: 'lost connections' }
-);
-
-export type FaultKind = EnsembleFault['kind'];
 
 export interface EnsemblePlanOptions {
   /** Default: 3 or 5, at random. */
@@ -65,14 +71,9 @@ export interface EnsemblePlanOptions {
   readonly script?: readonly EnsembleFault[];
 }
 
-const RUN_DURATION_MS = 20_000;
 /** The first election has ended by this time. */
 const FIRST_ELECTION_MS = 1000;
-const MAX_FAULT_MS = 7000;
-/** Longer than `syncLimit`, so that some stalls make their server leave the ensemble. */
-const MAX_STALL_MS = 14_000;
 const MAX_FAULTS = 10;
-const MAX_STEPS = 40;
 
 const DATA_FAULTS: readonly FaultKind[] = [
   'power loss',
@@ -82,18 +83,21 @@ const DATA_FAULTS: readonly FaultKind[] = [
   'slow disk',
   'wiped disk',
   'lost connections',
-] satisfies DataFault['kind'][];
+];
 
+/**
+ * A plan with the given options, no features, and by default only crashes, partitions and disk faults. The labs are
+ * graded with these plans, so a seed must keep its meaning. `createSwarmPlan` chooses among all options and faults.
+ */
 export function createEnsemblePlan(seed: number, options: EnsemblePlanOptions = {}): EnsemblePlan {
   const random = new SeededRandom(seed).fork('plan');
-  const pick = <T>(from: readonly T[]): T => from[random.integer(from.length)] as T;
   const { observerSource = 'leader' } = options;
-  const participants = options.participants ?? pick([3, 3, 5]);
-  const observers = options.observers ?? pick([0, 0, 1]);
+  const participants = options.participants ?? random.pick([3, 3, 5]);
+  const observers = options.observers ?? random.pick([0, 0, 1]);
   const ids = Array.from({ length: participants + observers }, (_, index) => index + 1);
   const generated = Array.from({ length: 1 + random.integer(MAX_FAULTS) }, () => {
-    const kind = pick(options.faults ?? pick([DATA_FAULTS, FAULT_KINDS]));
-    const fault = isElectionFault(kind) ? randomFault(random, ids, [kind]) : randomDataFault(random, ids, kind);
+    const kind = random.pick(options.faults ?? random.pick([DATA_FAULTS, FAULT_KINDS]));
+    const fault = randomEnsembleFault(random, kind, ids);
     return { ...fault, atMs: fault.atMs % RUN_DURATION_MS, forMs: fault.forMs % MAX_FAULT_MS };
   });
   if (options.faults === undefined) generated.push(...randomStalls(new SeededRandom(seed).fork('stalls'), ids));
@@ -102,31 +106,21 @@ export function createEnsemblePlan(seed: number, options: EnsemblePlanOptions = 
     participants,
     observers,
     clients: options.clients ?? 1 + random.integer(3),
-    network: pick(['ideal', 'normal', 'normal', 'faulty']),
-    disks: pick(['fast', 'slow']),
-    files: pick(['few', 'many']),
+    network: random.pick(['ideal', 'normal', 'normal', 'faulty']),
+    disks: random.pick(['fast', 'slow']),
+    files: random.pick(['few', 'many']),
     reconfig: options.reconfig ?? false,
+    features: [],
     durationMs: RUN_DURATION_MS,
     faults: options.script ?? generated.sort((one, other) => one.atMs - other.atMs),
-    observerSource: observerSource === 'either' ? pick(['leader', 'followers']) : observerSource,
+    observerSource: observerSource === 'either' ? random.pick(['leader', 'followers']) : observerSource,
   };
 }
 
-const isElectionFault = (kind: FaultKind): kind is PlannedFault['kind'] =>
-  (FAULT_KINDS as readonly FaultKind[]).includes(kind);
-
-function randomDataFault(random: SeededRandom, ids: readonly number[], kind: DataFault['kind']): DataFault {
-  const timing = { atMs: random.integer(RUN_DURATION_MS), forMs: random.integer(MAX_FAULT_MS) };
-  const server = ids[random.integer(ids.length)] as number;
-  if (kind === 'power loss' || kind === 'lost connections') return { ...timing, kind };
-  if (kind === 'interrupted start') return { ...timing, kind, server, afterSteps: random.integer(MAX_STEPS) };
-  return { ...timing, kind, server };
-}
-
 /** One plan in three has a stalled disk. Its own random stream keeps the seed's other faults independent of it. */
-function randomStalls(random: SeededRandom, ids: readonly number[]): DataFault[] {
+function randomStalls(random: SeededRandom, ids: readonly number[]): EnsembleFault[] {
   if (random.integer(3) > 0) return [];
-  return [{ ...randomDataFault(random, ids, 'stalled disk'), forMs: random.integer(MAX_STALL_MS) }];
+  return [{ ...randomEnsembleFault(random, 'stalled disk', ids), forMs: random.integer(MAX_STALL_MS) }];
 }
 
 /** Slightly smaller plans, largest reductions first. */
@@ -143,14 +137,20 @@ export function* shrinkCandidates(plan: EnsemblePlan): Generator<EnsemblePlan> {
   for (const durationMs of [plan.durationMs / 2, plan.durationMs - 2000]) {
     if (durationMs > 0) yield { ...plan, durationMs, faults: faults.filter(({ atMs }) => atMs < durationMs) };
   }
+  const withoutNewServers = faultsUpToServer(plan, plan.participants + plan.observers);
+  for (const index of plan.features.keys())
+    yield { ...plan, ...withoutNewServers, features: plan.features.toSpliced(index, 1) };
   if (plan.observerSource === 'followers') yield { ...plan, observerSource: 'leader' };
   if (plan.observers > 0) yield { ...plan, ...faultsUpToServer(plan, plan.participants), observers: 0 };
   if (plan.participants > 3) yield { ...plan, ...faultsUpToServer(plan, 3), participants: 3, observers: 0 };
-  if (plan.clients > 1) yield { ...plan, clients: plan.clients - 1 };
+  if (plan.clients > 1) {
+    const remaining = faults.filter((fault) => !('client' in fault) || fault.client < plan.clients);
+    yield { ...plan, clients: plan.clients - 1, faults: remaining };
+  }
   if (plan.network !== 'ideal') yield { ...plan, network: 'ideal' };
   if (plan.disks !== 'fast') yield { ...plan, disks: 'fast' };
   if (plan.files !== 'few') yield { ...plan, files: 'few' };
-  if (plan.reconfig) yield { ...plan, reconfig: false };
+  if (plan.reconfig) yield { ...plan, ...withoutNewServers, reconfig: false };
 }
 
 /** The faults that involve only servers 1 to `maxId`. */
@@ -173,6 +173,7 @@ export function formatPlan({
   disks,
   files,
   reconfig,
+  features,
   faults,
 }: EnsemblePlan): string {
   const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
@@ -184,31 +185,8 @@ export function formatPlan({
     `${disks} disks`,
     files === 'many' ? 'frequent snapshots' : 'rare snapshots',
     ...(reconfig ? ['continuous reconfiguration'] : []),
+    ...features,
   ];
   const lines = faults.map((fault) => `${String(fault.atMs).padStart(8)} ms: ${formatEnsembleFault(fault)}\n`);
   return `seed ${seed}: ${settings.join(', ')}\n${lines.join('')}`;
-}
-
-function formatEnsembleFault(fault: EnsembleFault): string {
-  const duration = `for ${fault.forMs} ms`;
-  switch (fault.kind) {
-    case 'power loss':
-      return `all servers lose power ${duration}`;
-    case 'fsync error':
-      return `the next fsync on server ${fault.server} fails, and its disk is repaired after ${fault.forMs} ms`;
-    case 'full disk':
-      return `the disk of server ${fault.server} is nearly full ${duration}`;
-    case 'slow disk':
-      return `the disk of server ${fault.server} is slow ${duration}`;
-    case 'stalled disk':
-      return `the disk of server ${fault.server} stalls ${duration}`;
-    case 'wiped disk':
-      return `server ${fault.server} restarts with an empty disk, once all servers have converged`;
-    case 'interrupted start':
-      return `server ${fault.server} reboots, crashes after ${fault.afterSteps} disk operations, and restarts at ${fault.atMs + fault.forMs} ms`;
-    case 'lost connections':
-      return 'all client connections break';
-    default:
-      return formatFault(fault);
-  }
 }

@@ -13,11 +13,16 @@ import {
   runEnsemblePlan,
   shrinkEnsemblePlan,
 } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { createEnsemblePlan, formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
+import { parseSeconds } from '#testing/harness/option-parsers.node.js';
 
 interface Options {
   readonly seed: number;
   readonly runs: number;
+  /** In seconds. */
+  readonly duration?: number;
+  readonly keepGoing?: true;
   readonly show?: true;
   readonly changes?: true;
   readonly defect?: EnsembleDefect;
@@ -30,7 +35,7 @@ const DIAGRAM_LEGEND =
 
 const program = new Command('npm run sim --')
   .description(
-    "Runs simulated ensembles with clients, injects crashes, partitions and disk faults, and checks ZooKeeper's guarantees. A failing run is shrunk to a minimal one and printed.",
+    "Runs simulated ensembles with clients, and checks ZooKeeper's guarantees. Each seed picks its own configuration and kinds of fault. A failing run is shrunk to a minimal one and printed.",
   )
   .addOption(
     new Option('--seed <number>', 'seed of the first run; each further run adds 1')
@@ -38,11 +43,14 @@ const program = new Command('npm run sim --')
       .default(Date.now() % 1_000_000, 'derived from the current time'),
   )
   .option('--runs <number>', 'number of runs (default: 1 with --seed, otherwise 100)', parseCount)
+  .option('--duration <time>', 'start new runs for this long, such as 600, 10m or 1h', parseSeconds)
+  .option('--keep-going', 'list every failing seed, instead of shrinking the first')
   .option('--show', 'print the fault plan and diagram of passing runs too')
-  .option('--changes', 'reconfigure the ensemble continuously during each run')
+  .option('--changes', 'reconfigure the ensemble continuously in every run, not only in some')
   .option('--defect <issue>', `reproduce a past Apache ZooKeeper bug: ${ISSUES.join(', ')}`, parseDefect)
   .action(async (options: Options, command: Command) => {
-    const runs = options.runs ?? (command.getOptionValueSource('seed') === 'cli' ? 1 : 100);
+    const defaultRuns = command.getOptionValueSource('seed') === 'cli' ? 1 : 100;
+    const runs = options.runs ?? (options.duration === undefined ? defaultRuns : Number.POSITIVE_INFINITY);
     process.exitCode = options.defect ? await showDefect(options.defect) : await runAll({ ...options, runs });
   });
 await program.parseAsync();
@@ -70,31 +78,36 @@ async function showDefect(defect: EnsembleDefect): Promise<number> {
 }
 
 /** @returns the exit code */
-async function runAll({ seed, runs, show, changes }: Options): Promise<number> {
+async function runAll({ seed, runs, duration, show, changes, keepGoing }: Options): Promise<number> {
   const tally = new Map<string, number>(COVERAGE_MARKS.map((mark) => [mark, 0]));
   const progress = new ProgressLine();
-  for (let i = 0; i < runs; i++) {
-    progress.show(`seed ${seed + i}, run ${i + 1} of ${runs}`);
-    const run = await runEnsemblePlan(
-      createEnsemblePlan(seed + i, { observerSource: 'either', reconfig: changes === true }),
-    );
+  const endMs = performance.now() + (duration ?? Number.POSITIVE_INFINITY) * 1000;
+  let [count, failures] = [0, 0];
+  for (; count < runs && performance.now() < endMs; count++) {
+    progress.show(`seed ${seed + count}, run ${count + 1}${Number.isFinite(runs) ? ` of ${runs}` : ''}`);
+    const run = await runEnsemblePlan(createSwarmPlan(seed + count, changes));
     progress.clear();
-    if (run.violation) {
+    if (run.violation && !keepGoing) {
       await reportViolation(run);
       return 1;
     }
     if (show) console.log(`${formatPlan(run.plan)}\n${DIAGRAM_LEGEND}\n\n${formatEnsembleDiagram(run)}`);
+    if (run.violation) console.log(`Seed ${seed + count}: ${formatViolation(run)}`);
+    if (run.violation) failures++;
     for (const [mark, times] of countCoverageMarks(run)) tally.set(mark, (tally.get(mark) ?? 0) + times);
   }
   const coverageLines = [...tally].map(([mark, times]) => `${String(times).padStart(8)}  ${mark}\n`);
-  const seeds = runs === 1 ? `Seed ${seed}` : `Seeds ${seed} to ${seed + runs - 1}`;
-  console.log(`${seeds}: all invariants held. Cases exercised:\n${coverageLines.join('')}`);
-  return 0;
+  const seeds = count === 1 ? `Seed ${seed}` : `Seeds ${seed} to ${seed + count - 1}`;
+  const verdict = failures === 0 ? 'all invariants held' : `${failures} violated an invariant`;
+  console.log(`${seeds}: ${verdict}. Cases exercised:\n${coverageLines.join('')}`);
+  return failures === 0 ? 0 : 1;
+}
+
+function formatViolation({ violation }: EnsembleFaultRun): string {
+  return `Invariant ${violation?.invariant} violated: ${violation?.details}.`;
 }
 
 async function reportViolation(run: EnsembleFaultRun, roles?: EnsembleDefect['roles']): Promise<void> {
-  const formatViolation = ({ violation }: EnsembleFaultRun): string =>
-    `Invariant ${violation?.invariant} violated: ${violation?.details}.`;
   console.log(`${formatViolation(run)}\n\n${formatPlan(run.plan)}\nShrinking to a minimal failing run…\n`);
   const smallest = await shrinkEnsemblePlan(run, roles);
   console.log(

@@ -1,5 +1,5 @@
 /**
- * A client that keeps reconfiguring an ensemble: it promotes, demotes and removes servers, including the leader. Once
+ * A client that keeps reconfiguring an ensemble: it adds, promotes, demotes and removes servers, including the leader. Once
  * stopped, it restores the original membership.
  */
 import type { Random } from '#00-introduction/world.js';
@@ -22,20 +22,24 @@ export class ReconfigNemesis {
   private readonly zoo: SimulatedEnsemble;
   private readonly random: Random;
   private isStopped = false;
+  /** Restored one at a time, because a new configuration needs a quorum of servers that are already synchronized. */
+  private readonly toRestore: QuorumServer[];
 
   constructor(zoo: SimulatedEnsemble) {
     this.zoo = zoo;
     this.random = zoo.simulation.random.fork(ReconfigNemesis.machine);
+    this.toRestore = [...zoo.verifier.allMembers.values()];
   }
 
-  stop(): void {
+  /** @param restores false leaves the membership as it is */
+  stop(restores = true): void {
     this.isStopped = true;
+    if (!restores) this.toRestore.length = 0;
   }
 
   /** Resolves after `stop`, once the original membership is restored. */
   async run(): Promise<void> {
-    // Restore one server at a time: the new configuration needs a quorum of servers that are already synchronized.
-    const toRestore = [...this.zoo.verifier.allMembers.values()];
+    const { toRestore } = this;
     while (toRestore.length > 0) {
       const client = await this.connect();
       while (client?.status === 'connected' && toRestore.length > 0) {
@@ -72,7 +76,7 @@ export class ReconfigNemesis {
   }
 
   private randomChange(): Reconfiguration {
-    const servers = [...this.zoo.verifier.allMembers.values()];
+    const servers = this.zoo.members.flatMap(({ id, configuration }) => configuration.quorum.allMembers.get(id) ?? []);
     const target = servers[this.random.integer(servers.length)] as QuorumServer;
     switch (this.random.integer(4)) {
       case 0:

@@ -43,6 +43,10 @@ export interface SimulatedEnsembleOptions {
   readonly participants?: number;
   /** The number of observers, with the ids after the voters'. Default: 0. */
   readonly observers?: number;
+  /** The number of servers that no configuration lists yet, with the highest ids. Each knows the others. Default: 0. */
+  readonly newServers?: number;
+  /** The id of the server that an oracle allows to continue alone. Default: there is no oracle. */
+  readonly oraclePick?: number;
   /** Additional configuration lines, such as groups and weights. */
   readonly lines?: readonly string[];
   /** Overrides of Apache ZooKeeper's defaults. */
@@ -61,6 +65,7 @@ export const ELECTION_PORT = 3888;
 /** Based on Apache's sample zoo.cfg. */
 const SIMULATED_SERVER = { dataDir: '/data', clientPort: CLIENT_PORT, tickTimeMs: 2000, preAllocSizeBytes: 0x1_0000 };
 const SIMULATED_PEER = { initLimitTicks: 10, syncLimitTicks: 5 };
+const CONFIGURATION_NAME = 'the simulated configuration';
 
 export class SimulatedEnsemble {
   readonly simulation: Simulation;
@@ -76,11 +81,14 @@ export class SimulatedEnsemble {
     this.simulation = new Simulation({ seed });
     Object.assign(this.simulation.network.conditions, network);
     this.transcript = new ElectionTranscript(this.simulation, { electionPort: ELECTION_PORT, withLogs: true });
-    const serverLines = Array.from({ length: participants + observers }, (_, index) => {
-      const role = index < participants ? 'participant' : 'observer';
+    const { newServers = 0, oraclePick } = options;
+    const listed = participants + observers;
+    const serverLines = Array.from({ length: listed + newServers }, (_, index) => {
+      const role = index < participants || index >= listed ? 'participant' : 'observer';
       return `server.${index + 1}=zoo${index + 1}:${QUORUM_PORT}:${ELECTION_PORT}:${role};${CLIENT_PORT}`;
     });
-    this.verifier = parseQuorum([...serverLines, ...lines].join('\n'), 'the simulated configuration');
+    const text = [...serverLines.slice(0, listed), ...lines].join('\n');
+    this.verifier = parseQuorum(text, CONFIGURATION_NAME);
     this.configuration = {
       kind: 'peer',
       server: withDefaults({ ...SIMULATED_SERVER, ...server }),
@@ -91,9 +99,11 @@ export class SimulatedEnsemble {
       quorumOptions: {},
       warnings: [],
     };
-    this.members = serverLines.map((_, index) => {
-      const configuration = { ...this.configuration, myId: serverId(BigInt(index + 1)) };
-      return new SimulatedMember(this.simulation, configuration, roles);
+    this.members = serverLines.map((line, index) => {
+      const myId = serverId(BigInt(index + 1));
+      const quorumOptions = oraclePick === undefined ? {} : { askOracle: () => oraclePick === index + 1 };
+      const quorum = parseQuorum(`${text}\n${line}`, CONFIGURATION_NAME, quorumOptions);
+      return new SimulatedMember(this.simulation, { ...this.configuration, myId, quorum, quorumOptions }, roles);
     });
   }
 
@@ -176,8 +186,9 @@ export class SimulatedMember {
   readonly machine: SimulatedMachine;
   /** The events of all its processes, oldest first. */
   readonly events: TimedPeerEvent[] = [];
+  /** What its first process starts with. */
+  readonly configuration: PeerConfiguration;
   private readonly simulation: Simulation;
-  private readonly configuration: PeerConfiguration;
   private readonly roles: QuorumPeerOptions['roles'];
   private process: QuorumPeer | null = null;
   private stopReason: Error | null = null;

@@ -61,13 +61,16 @@ export type MachineEntryKind =
 export class Transcript {
   /** Oldest first. */
   readonly entries: readonly TranscriptEntry[] = [];
+  private readonly onPacket: (entry: PacketEntry) => void;
   private readonly traces = new Map<number, ConnectionTrace>();
 
   /**
    * Starts recording.
    * @param clientPort only connections to this port are decoded
+   * @param onPacket called when a packet is sent
    */
-  constructor(simulation: Pick<Simulation, 'onEvent'>, clientPort: number) {
+  constructor(simulation: Pick<Simulation, 'onEvent'>, clientPort: number, onPacket = (_: PacketEntry): void => {}) {
+    this.onPacket = onPacket;
     simulation.onEvent((event) => {
       if (event.kind === 'connect') {
         if (event.port === clientPort) this.traces.set(event.connection, new ConnectionTrace(event.from));
@@ -111,6 +114,7 @@ export class Transcript {
       } as const;
       this.add(entry);
       trace.trackInFlight(entry);
+      this.onPacket(entry);
     }
   }
 

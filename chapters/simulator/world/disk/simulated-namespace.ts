@@ -26,10 +26,10 @@ export class SimulatedNamespace {
     return this.durable.get(path);
   }
 
-  /** Returns the sorted names of a directory's entries. */
-  list(directory: string): string[] {
+  /** Returns the sorted names of a directory's entries: those that programs see, or those that are durable. */
+  list(directory: string, view: 'entries' | 'durable' = 'entries'): string[] {
     const names: string[] = [];
-    for (const path of this.entries.keys()) {
+    for (const path of this[view].keys()) {
       if (parentOf(path) === directory) names.push(path.slice(path.lastIndexOf('/') + 1));
     }
     return names.sort();

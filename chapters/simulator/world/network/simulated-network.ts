@@ -22,6 +22,7 @@ export interface SimulatedListener {
 export interface ConnectionEnd {
   readonly incarnation: MachineIncarnation;
   readonly peerMachine: string;
+  readonly outgoing: { hold(): () => void };
   /** Resets the connection at both ends. */
   break(): void;
   /** Closes this end without notifying its handler, and resets the peer. Used when the machine goes down. */
@@ -108,6 +109,20 @@ export class SimulatedNetwork {
       if (machine === first && peerMachine === second) connection.break();
       else if (machine === second && peerMachine === first) connection.break();
     }
+  }
+
+  /**
+   * Holds back what `from` sends on its current connections, including a reset. Later connections are not affected, and
+   * overtake these. Combined with a crash or with `breakConnections`, it leaves the peer with a half-open connection.
+   * @returns a function that lets the data through
+   */
+  stallConnections(from: string, to: string): () => void {
+    const releases = [...this.connections]
+      .filter(({ incarnation, peerMachine }) => incarnation.name === from && peerMachine === to)
+      .map(({ outgoing }) => outgoing.hold());
+    return () => {
+      for (const release of releases.splice(0)) release();
+    };
   }
 
   /** Overrides the latency of the link from `from` to `to`. */

@@ -47,6 +47,9 @@ export class SimulatedPipe {
   private stalled = false;
   private isWindowUpdatePending = false;
   private broken = false;
+  /** The number of faults that hold back every segment, and whether one has arrived meanwhile. */
+  private holdCount = 0;
+  private hasHeldArrival = false;
 
   constructor(network: SimulatedNetwork, from: string, to: string) {
     this.network = network;
@@ -97,6 +100,17 @@ export class SimulatedPipe {
     if (!this.stalled) return;
     this.stalled = false;
     this.scheduleDelivery();
+  }
+
+  /** Delivers nothing until the returned function has been called once, as when a segment is lost again and again. */
+  hold(): () => void {
+    this.holdCount++;
+    return () => {
+      if (--this.holdCount > 0 || !this.hasHeldArrival) return;
+      this.hasHeldArrival = false;
+      this.isDeliveryScheduled = false;
+      this.scheduleDelivery();
+    };
   }
 
   /** Resets the pipe. A random prefix of the in-flight segments is still delivered, followed by the reset. */
@@ -150,6 +164,8 @@ export class SimulatedPipe {
   }
 
   private readonly onArrival = (): void => {
+    this.hasHeldArrival = this.holdCount > 0;
+    if (this.hasHeldArrival) return;
     this.isDeliveryScheduled = false;
     const { reader } = this;
     if (reader === null) return;

@@ -1,0 +1,61 @@
+/**
+ * Matches committed transactions with the requests that clients sent. A session and an xid do not identify a request,
+ * because a client may restart its xids on every connection, so the data is compared too.
+ */
+import type { ConnectResponse } from '#05-jute/records/proto.js';
+import { hex, type SessionId } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { CommittedHistory } from '#29-zab/simulation/committed-history.js';
+import type { Violation } from '#29-zab/simulation/zab-checker.js';
+import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
+
+/** Whether a request can have produced a transaction. One that failed has no data, and a reconfig has other data. */
+export function isResultOf({ body }: Transaction, request: object | null): boolean {
+  return hasFailed(body) || body.type === OpCode.reconfig || dataIn(body.record) === dataIn(request);
+}
+
+const hasFailed = (body: TxnBody): boolean =>
+  body.type === OpCode.error || (body.type === OpCode.multi && body.record.steps.some(hasFailed));
+
+/** The data of a write, or of a multi's first step. */
+function dataIn(record: object | null): string {
+  const { data, steps } = (record ?? {}) as { data?: unknown; steps?: { record: object | null }[] };
+  return steps?.[0] ? dataIn(steps[0].record) : String(data ?? '');
+}
+
+/** Checks that each session's successful transactions are a subsequence of its requests. */
+export function checkWriteOrder(entries: readonly TranscriptEntry[], history: CommittedHistory): Violation | null {
+  const requests = requestsBySession(entries);
+  for (const transaction of history) {
+    const { clientId, cxid, zxid } = transaction.header;
+    const remaining = requests.get(clientId);
+    // The server's own transactions have the cxid 0.
+    if (remaining === undefined || cxid === 0 || hasFailed(transaction.body)) continue;
+    const index = remaining.findIndex(
+      ({ packet: { details } }) => details.header?.xid === cxid && isResultOf(transaction, details.record),
+    );
+    if (index === -1) {
+      const write = `xid ${cxid} of session 0x${hex(clientId)} ("${dataIn(transaction.body.record).trimEnd()}")`;
+      const details = `${write} commits as 0x${hex(zxid)}, after a write that the session sent later`;
+      return { invariant: 'writes-commit-in-the-order-sent', details };
+    }
+    remaining.splice(0, index + 1);
+  }
+  return null;
+}
+
+function requestsBySession(entries: readonly TranscriptEntry[]): Map<SessionId, PacketEntry[]> {
+  const bySession = new Map<SessionId, PacketEntry[]>();
+  const byConnection = new Map<number, PacketEntry[]>();
+  for (const entry of entries) {
+    if (entry.kind !== 'packet') continue;
+    if (entry.packet.kind === 'request') byConnection.get(entry.connection)?.push(entry);
+    if (entry.packet.kind !== 'connectResponse') continue;
+    const { sessionId } = entry.packet.details.record as ConnectResponse;
+    const requests = bySession.get(sessionId) ?? [];
+    bySession.set(sessionId, requests);
+    byConnection.set(entry.connection, requests);
+  }
+  return bySession;
+}

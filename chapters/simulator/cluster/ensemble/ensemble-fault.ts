@@ -1,0 +1,138 @@
+/** The faults of a simulated ensemble: their kinds, how to draw one, and how to describe it. */
+
+import { FAULT_KINDS, formatFault, type PlannedFault, randomFault } from '#simulator/cluster/election/election-plan.js';
+import type { Trigger } from '#simulator/cluster/ensemble/protocol-events.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+
+/** With a trigger, the fault waits from `atMs` on for a step of the protocol, and strikes the machine that takes it. */
+export type EnsembleFault = (PlannedFault | DataFault) & { readonly trigger?: Trigger };
+
+/** Faults that involve disks, clients or single connections, which election plans do not have. */
+export type DataFault = { readonly atMs: number; readonly forMs: number } & (
+  | { readonly kind: 'power loss' } // Affects all servers at once.
+  | { readonly kind: 'fsync error' | 'full disk' | 'slow disk'; readonly server: number }
+  /** The disk completes nothing. A server that waits for it on its event loop freezes. */
+  | { readonly kind: 'stalled disk'; readonly server: number }
+  /**
+   * Restarts a server with an empty disk. The wipe waits until all servers have converged, because a quorum that
+   * includes a wiped server could otherwise lose committed writes.
+   */
+  | { readonly kind: 'wiped disk'; readonly server: number }
+  /** Restarts a server and crashes it again after `afterSteps` disk operations. */
+  | { readonly kind: 'interrupted start'; readonly server: number; readonly afterSteps: number }
+  /** The server stays down after the other faults have ended, as long as the rest are a quorum. */
+  | { readonly kind: 'permanent crash'; readonly server: number }
+  /** All clients lose their connections. */
+  | { readonly kind: 'lost connections' }
+  | { readonly kind: 'client partition' | 'slow client'; readonly client: number }
+  /** The process restarts, and resumes its session. */
+  | { readonly kind: 'client crash'; readonly client: number }
+  | (Stall &
+      (
+        | { readonly kind: 'silent crash' | 'stalled connections' | 'half-open connections'; readonly server: number }
+        | { readonly kind: 'silent client crash' | 'stalled client connection'; readonly client: number }
+      ))
+);
+
+/** What the machine sends on its current connections, including a reset, is held back. New connections work. */
+export interface Stall {
+  readonly stallMs: number;
+  /** Whether the data arrives earlier, right after a new connection to the same peer has overtaken it. */
+  readonly endsWhenOvertaken: boolean;
+}
+
+export type FaultKind = EnsembleFault['kind'];
+
+export const RUN_DURATION_MS = 20_000;
+export const MAX_FAULT_MS = 7000;
+/** Longer than `syncLimit`, so that some stalls make their server leave the ensemble. */
+export const MAX_STALL_MS = 14_000;
+const MAX_STEPS = 40;
+
+/** @param ids the servers */
+export function randomEnsembleFault(
+  random: SeededRandom,
+  kind: FaultKind,
+  ids: readonly number[],
+  clients = 1,
+): EnsembleFault {
+  if (isElectionFault(kind)) return randomFault(random, ids, [kind]);
+  const timing = { atMs: random.integer(RUN_DURATION_MS), forMs: random.integer(MAX_FAULT_MS) };
+  const server = random.pick(ids);
+  const stall = (): Stall => ({ stallMs: random.integer(MAX_FAULT_MS), endsWhenOvertaken: random.integer(2) === 0 });
+  switch (kind) {
+    case 'power loss':
+    case 'lost connections':
+      return { ...timing, kind };
+    case 'interrupted start':
+      return { ...timing, kind, server, afterSteps: random.integer(MAX_STEPS) };
+    case 'client partition':
+    case 'slow client':
+    case 'client crash':
+      return { ...timing, kind, client: 1 + random.integer(clients) };
+    case 'silent client crash':
+    case 'stalled client connection':
+      return { ...timing, ...stall(), kind, client: 1 + random.integer(clients) };
+    case 'silent crash':
+    case 'stalled connections':
+    case 'half-open connections':
+      return { ...timing, ...stall(), kind, server };
+    default:
+      return { ...timing, kind, server };
+  }
+}
+
+const isElectionFault = (kind: FaultKind): kind is PlannedFault['kind'] =>
+  (FAULT_KINDS as readonly FaultKind[]).includes(kind);
+
+export function formatEnsembleFault(fault: EnsembleFault): string {
+  const { trigger } = fault;
+  if (trigger === undefined) return formatEffect(fault);
+  const repeats = trigger.times > 1 ? `, ${trigger.times} times` : '';
+  return `${trigger.delayMs} ms after ${trigger.event} (skipping ${trigger.skips}${repeats}), aimed there: ${formatEffect(fault)}`;
+}
+
+function formatEffect(fault: EnsembleFault): string {
+  const duration = `for ${fault.forMs} ms`;
+  switch (fault.kind) {
+    case 'power loss':
+      return `all servers lose power ${duration}`;
+    case 'fsync error':
+      return `the next fsync on server ${fault.server} fails, and its disk is repaired after ${fault.forMs} ms`;
+    case 'full disk':
+      return `the disk of server ${fault.server} is nearly full ${duration}`;
+    case 'slow disk':
+      return `the disk of server ${fault.server} is slow ${duration}`;
+    case 'stalled disk':
+      return `the disk of server ${fault.server} stalls ${duration}`;
+    case 'wiped disk':
+      return `server ${fault.server} restarts with an empty disk, once all servers have converged`;
+    case 'interrupted start':
+      return `server ${fault.server} reboots, crashes after ${fault.afterSteps} disk operations, and restarts at ${fault.atMs + fault.forMs} ms`;
+    case 'permanent crash':
+      return `server ${fault.server} crashes, and stays down unless the quorum needs it`;
+    case 'silent crash':
+      return `server ${fault.server} loses power ${duration}, and its peers get no reset ${formatStall(fault)}`;
+    case 'stalled connections':
+      return `what server ${fault.server} sends on its open connections is held back ${formatStall(fault)}`;
+    case 'half-open connections':
+      return `server ${fault.server} loses its connections, and its peers do not notice ${formatStall(fault)}`;
+    case 'lost connections':
+      return 'all client connections break';
+    case 'client partition':
+      return `client ${fault.client} is partitioned from all servers ${duration}`;
+    case 'slow client':
+      return `the links of client ${fault.client} are slow ${duration}`;
+    case 'client crash':
+      return `client ${fault.client} restarts and resumes its session`;
+    case 'silent client crash':
+      return `client ${fault.client} restarts and resumes its session, and what it sent is held back ${formatStall(fault)}`;
+    case 'stalled client connection':
+      return `what client ${fault.client} sends on its open connection is held back ${formatStall(fault)}`;
+    default:
+      return formatFault(fault);
+  }
+}
+
+const formatStall = ({ stallMs, endsWhenOvertaken }: Stall): string =>
+  `for ${stallMs} ms${endsWhenOvertaken ? ', or until a new connection opens' : ''}`;

@@ -1,0 +1,81 @@
+/** Turns the options and features of a plan into the configuration of its servers and clients. */
+import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
+import type { ClientProfile } from '#simulator/cluster/ensemble/client-workload.js';
+import type { EnsemblePlan, Feature } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import type { SimulatedEnsembleOptions } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { DEFAULT_NETWORK, FAULTY_NETWORK, IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+
+/** Short, so that most faults outlast the servers' timeouts of a few ticks and have an effect. */
+const TICK_MS = 500;
+const OBSERVER_MASTER_PORT = 2191;
+const NEW_SERVERS = 2;
+const NETWORKS = { ideal: IDEAL_NETWORK, normal: DEFAULT_NETWORK, faulty: FAULTY_NETWORK };
+const MANY_FILES = { snapCount: 20, txnLogSizeLimitBytes: 2000 };
+
+/** Bursts of requests that exceed these limits and fill these TCP windows. */
+const HEAVY_LOAD = {
+  client: { maxConcurrentRequests: 24, valueBytes: 300 },
+  server: { globalOutstandingLimit: 8, requestThrottleMaxRequests: 4 },
+  network: { windowBytes: 2048 },
+};
+
+export const serverCountOf = ({ participants, observers, reconfig, features }: EnsemblePlan): number =>
+  participants + observers + (reconfig && features.includes('new servers') ? NEW_SERVERS : 0);
+
+export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions {
+  const { seed, participants, observers, reconfig } = plan;
+  const has = (feature: Feature): boolean => plan.features.includes(feature);
+  const random = new SeededRandom(seed).fork('setup');
+  const newServers = serverCountOf(plan) - participants - observers;
+  return {
+    seed,
+    participants,
+    observers,
+    newServers,
+    // A new server would have to be in a group, and an oracle ignores weights.
+    lines: has('weights') && newServers === 0 && !has('an oracle') ? randomWeights(random, participants) : [],
+    ...(has('an oracle') && { oraclePick: 1 + random.integer(participants) }),
+    network: { ...NETWORKS[plan.network], ...(has('heavy load') && HEAVY_LOAD.network) },
+    server: {
+      tickTimeMs: TICK_MS,
+      skipAcl: reconfig,
+      readOnlyModeEnabled: has('read-only mode'),
+      ...(plan.files === 'many' && MANY_FILES),
+      ...(has('heavy load') && { ...HEAVY_LOAD.server, requestThrottleDropStale: random.withProbability(1 / 2) }),
+    },
+    peer: {
+      reconfigEnabled: reconfig,
+      standaloneEnabled: !has('a single voter allowed'),
+      localSessionsEnabled: has('local sessions'),
+      localSessionsUpgradingEnabled: has('local sessions'),
+      ...(plan.observerSource === 'followers' && { observerMasterPort: OBSERVER_MASTER_PORT }),
+    },
+  };
+}
+
+/** Up to three groups. The first voter has a weight, so that a quorum exists. */
+function randomWeights(random: SeededRandom, participants: number): string[] {
+  const ids = Array.from({ length: participants }, (_, index) => index + 1);
+  const groupCount = Math.min(participants, random.pick([1, 1, 2, 3]));
+  const groups = ids.slice(0, groupCount).map((group) => {
+    return `group.${group}=${ids.filter((id) => id % groupCount === group % groupCount).join(':')}`;
+  });
+  return [...groups, ...ids.map((id) => `weight.${id}=${random.pick(id === 1 ? [1, 2] : [0, 1, 1, 2, 3])}`)];
+}
+
+/** The second client only reads. */
+export function clientProfileOf({ features }: EnsemblePlan, index: number): Partial<ClientProfile> {
+  return {
+    isWriter: index !== 1,
+    canBeReadOnly: features.includes('read-only mode'),
+    // Below `syncLimit`, so that a deposed leader expires sessions before it notices that it has no quorum.
+    ...(features.includes('short sessions') && { sessionTimeoutMs: 2 * TICK_MS }),
+    ...(features.includes('heavy load') && HEAVY_LOAD.client),
+  };
+}
+
+/** Lowers a new leader's private limit on its zxid counter, because four billion writes would take too long. */
+export function leaveZxids({ proposals }: LeaderZooKeeperServer, count: number): void {
+  Object.assign(proposals, { maxZxid: proposals.pingZxid + BigInt(count) });
+}

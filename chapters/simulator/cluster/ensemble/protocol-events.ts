@@ -1,0 +1,98 @@
+/**
+ * The steps of the protocol that can trigger a fault. Some windows last a millisecond, so a fault at a random time would
+ * almost never hit them.
+ */
+import type { ConnectRequest } from '#05-jute/records/proto.js';
+import { NO_SESSION } from '#06-network-protocol/ids.js';
+import { isReconfigTxn } from '#06-network-protocol/txn.js';
+import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
+import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-fault.js';
+import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
+import type { SimulationEvent } from '#simulator/world/simulation-event.js';
+
+export const PROTOCOL_EVENTS = [
+  'acceptedEpoch is replaced',
+  'a learner begins to synchronize',
+  'a learner logs a transaction of a DIFF',
+  'a learner truncates its log or installs a snapshot',
+  'currentEpoch is replaced',
+  'a server starts serving',
+  'a leader proposes',
+  'a learner logs a proposal',
+  'a leader proposes a reconfig',
+  'a learner logs a reconfig',
+  'a proposed configuration is saved',
+  'a committed configuration is saved',
+  'a client sends a request',
+  'a client resumes its session',
+] as const;
+
+export type ProtocolEvent = (typeof PROTOCOL_EVENTS)[number];
+
+export interface Trigger {
+  readonly event: ProtocolEvent;
+  /** How many occurrences to let pass, and how many of the following ones to strike at. */
+  readonly skips: number;
+  readonly times: number;
+  readonly delayMs: number;
+}
+
+/** An event, with the numbers of the machines that take part in it. */
+export interface Occurrence {
+  readonly event: ProtocolEvent;
+  readonly server: number;
+  readonly client?: number;
+}
+
+const EVENT_BY_FILE: Readonly<Record<string, ProtocolEvent>> = {
+  acceptedEpoch: 'acceptedEpoch is replaced',
+  'currentEpoch.tmp': 'a learner begins to synchronize',
+  currentEpoch: 'currentEpoch is replaced',
+  'zoo.cfg.dynamic.next': 'a proposed configuration is saved',
+  'zoo.cfg': 'a committed configuration is saved',
+};
+
+const numberOf = (machine: string): number => Number(machine.replace(/^\D+/, ''));
+
+export function occurrenceOnDisk(event: SimulationEvent): Occurrence | null {
+  if (event.kind !== 'rename') return null;
+  const step = EVENT_BY_FILE[event.to.slice(event.to.lastIndexOf('/') + 1)];
+  return step === undefined ? null : { event: step, server: numberOf(event.machine) };
+}
+
+/** @param isServing whether the event's server has finished synchronizing */
+export function occurrenceInZab(event: ZabEvent, isServing: boolean): Occurrence | null {
+  const at = (step: ProtocolEvent): Occurrence => ({ event: step, server: Number(event.server) });
+  switch (event.kind) {
+    case 'proposes':
+      return at(isReconfigTxn(event.txn.bytes) ? 'a leader proposes a reconfig' : 'a leader proposes');
+    case 'logs':
+      if (isReconfigTxn(event.txn.bytes)) return at('a learner logs a reconfig');
+      return at(isServing ? 'a learner logs a proposal' : 'a learner logs a transaction of a DIFF');
+    case 'truncates':
+    case 'installs a snapshot':
+      return at('a learner truncates its log or installs a snapshot');
+    case 'leads':
+    case 'follows':
+      return at('a server starts serving');
+    case 'delivers':
+      return null;
+  }
+}
+
+export function occurrenceAtClient({ packet, from, to }: PacketEntry): Occurrence | null {
+  if (!from.startsWith('client')) return null;
+  const machines = { server: numberOf(to), client: numberOf(from) };
+  if (packet.kind === 'request') return { event: 'a client sends a request', ...machines };
+  const isResumed =
+    packet.kind === 'connectRequest' && (packet.details.record as ConnectRequest).sessionId !== NO_SESSION;
+  return isResumed ? { event: 'a client resumes its session', ...machines } : null;
+}
+
+/** Redirects a fault to the machines of an event. A fault on a link then affects what the event's server receives. */
+export function aimAt(fault: EnsembleFault, { server, client }: Occurrence): EnsembleFault {
+  if ('client' in fault) return { ...fault, client: client ?? fault.client };
+  if ('server' in fault) return { ...fault, server };
+  if ('to' in fault) return { ...fault, to: server, from: fault.from === server ? fault.to : fault.from };
+  return fault;
+}
