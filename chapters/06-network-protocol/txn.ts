@@ -199,6 +199,8 @@ export const peekTxnZxid = (bytes: Buffer): bigint | null =>
 export const peekTxnTimeMs = (bytes: Buffer): number =>
   bytes.readInt32BE(TIME_OFFSET) * 2 ** 32 + bytes.readUInt32BE(TIME_OFFSET + 4);
 
-/** Whether an encoded transaction is a reconfiguration, read without decoding the rest. */
-export const isReconfigTxn = (bytes: Buffer): boolean =>
-  bytes.length >= TYPE_OFFSET + 4 && bytes.readInt32BE(TYPE_OFFSET) === OpCode.reconfig;
+/** Whether an encoded transaction has a type, read without decoding the rest. */
+export const hasTxnType = (bytes: Buffer, type: TxnBody['type']): boolean =>
+  bytes.length >= TYPE_OFFSET + 4 && bytes.readInt32BE(TYPE_OFFSET) === type;
+
+export const isReconfigTxn = (bytes: Buffer): boolean => hasTxnType(bytes, OpCode.reconfig);

@@ -252,6 +252,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   /** Tells the client that its session has expired. Also sent if the session password is wrong. */
   sendSessionExpired(): void {
+    if (this.isClosing) return;
     this.writeConnectResponse(null);
     this.closeAfterReplies();
   }

@@ -18,7 +18,7 @@ import { BoundedAccessControl } from '#03-acl/bounded-access-control.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { ConnectRequest } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { hex, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { hex, NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { ClientLimits } from '#07-standalone-startup/back-pressure/client-limits.js';
 import { maxElementBytes, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { RequestFactory } from '#07-standalone-startup/connection/request-factory.js';
@@ -173,14 +173,14 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     const handshakeContext = { isReadOnly, lastZxid, minSessionTimeoutMs, maxSessionTimeoutMs, session };
     const decision = decideHandshake(request, handshakeContext);
     if (decision.kind === 'ask elsewhere') this.rejectConnection(cnxn, request, decision.because);
-    else if (decision.kind === 'expired') cnxn.sendSessionExpired();
+    else if (decision.kind === 'expired') this.reportExpiry(cnxn, request.sessionId);
     else if (decision.kind === 'new') this.createSession(cnxn, decision.timeoutMs);
     else this.reopenSession(cnxn, decision.session, decision.timeoutMs);
   }
 
-  /** Without a quorum, a server can neither accept writes nor learn whether a replicated session is still open. */
+  /** Without a quorum, a server can neither accept writes nor learn whether a session that it did not open still exists. */
   private lacksQuorumFor({ readOnly, sessionId }: ConnectRequest): boolean {
-    return this.isReadOnly && (!readOnly || this.database.sessionTimeoutsMs.has(sessionId));
+    return this.isReadOnly && (!readOnly || (sessionId !== NO_SESSION && !this.chain.findSession(sessionId)));
   }
 
   private rejectConnection(cnxn: ServerCnxn, { lastZxidSeen }: ConnectRequest, rejection: RejectionReason): void {
@@ -189,6 +189,12 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       `refusing a client that has seen zxid 0x${hex(lastZxidSeen)}: this server ${reason}; the client must try another server`,
     );
     cnxn.close();
+  }
+
+  /** A client acts on an expiry at once, so Zoowalk reports it only when a crash or a failover can no longer undo it. */
+  private reportExpiry(cnxn: ServerCnxn, id: SessionId): void {
+    if (this.chain.confirmExpiry) this.chain.confirmExpiry(id, () => cnxn.sendSessionExpired());
+    else cnxn.sendSessionExpired();
   }
 
   /** Opening a session is a write. The final processor answers the handshake once it has committed. */
@@ -201,6 +207,9 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   /** A follower has to ask the leader whether the session is still open, so the answer may come later. */
   private reopenSession(cnxn: ServerCnxn, session: Session, timeoutMs: number): void {
     this.stats.sessionsResumed++;
+    // Once this server owns the session again, a late write from the old connection would overtake the client's later ones.
+    this.cnxns.closeSession(session.id);
+    this.throttler.onSessionResumed(session, cnxn);
     this.chain.resume(session, timeoutMs, (isOpen) => {
       if (cnxn.isClosed) return;
       if (isOpen) {

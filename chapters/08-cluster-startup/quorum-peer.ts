@@ -264,7 +264,8 @@ export class QuorumPeer implements ElectingPeer {
       fourLetterWords: this.options.words ?? new Map(),
       restore: this.memberRestore.pending,
       stopServing: () => {
-        this.stepDown.hasStoppedLeading = this.state === 'leading';
+        // A read-only server stops too, when this server has only just been elected.
+        this.stepDown.hasStoppedLeading = this.state === 'leading' && this.establishedEpoch !== null;
         this.installNotServingServer();
       },
       onEpochEstablished: (epoch) => {
@@ -340,6 +341,10 @@ export class QuorumPeer implements ElectingPeer {
   /** Called when another server's vote shows that this server has missed a change of membership. */
   processNewerConfig(text: string): void {
     if (this.reconfiguration.adoptNewerConfig(text)) this.stateMachine.restartElection();
+  }
+
+  processProposedConfig(text: string): void {
+    if (this.reconfiguration.adoptProposedConfig(text)) this.stateMachine.restartElection();
   }
 
   // ----------------------------------------------------------------------------------- used by operators

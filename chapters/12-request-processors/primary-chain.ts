@@ -55,6 +55,8 @@ export interface PrimaryChainDependencies {
   readonly reconfigure?: PrimaryState['reconfigure'];
   /** Creates a processor that writes pass through before `prep`. Default: none. */
   readonly beforePrep?: (prep: RequestProcessor) => RequestProcessor;
+  /** Runs a task behind the writes that wait in that processor. Default: immediately. */
+  readonly runInOrder?: (task: () => void) => void;
   /** Creates the processors between `prep` and `final`. */
   readonly next: (final: RequestProcessor) => RequestProcessor;
 }
@@ -122,6 +124,8 @@ export class PrimaryChain implements RequestChain {
   submit(request: Request): void {
     const { requester, operation } = request;
     if (operation.kind === 'write') {
+      // The error that this write gets must not commit without the close.
+      if (request.session.isClosing) this.expiredSessions.closeNow(request.session);
       requester?.order.add(request);
       this.prep.process(request);
     } else if (request.awaitsCommit && this.dependencies.readBarrier) {
@@ -151,8 +155,16 @@ export class PrimaryChain implements RequestChain {
   }
 
   resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
-    this.setOwner(session, timeoutMs, this.dependencies.serverId);
+    const { serverId, runInOrder = (task) => task() } = this.dependencies;
+    // An earlier write is judged by the owner that the session had when the write arrived.
+    runInOrder(() => this.setOwner(session, timeoutMs, serverId));
     callback(true);
+  }
+
+  confirmExpiry(id: SessionId, callback: () => void): void {
+    if (this.dependencies.readBarrier) this.dependencies.readBarrier(callback);
+    else if (this.sessions.get(id)?.isClosing) this.expiredSessions.afterClose(id, callback);
+    else callback();
   }
 
   /** The session's client has reconnected to another server, which is revalidating the session. */
@@ -217,6 +229,7 @@ export class PrimaryChain implements RequestChain {
     const { database } = this.dependencies;
     const result = database.apply(transaction);
     onTxnApplied(this.state, transaction);
+    if (transaction.body.type === OpCode.closeSession) this.expiredSessions.onClosed(transaction.header.clientId);
     this.state.stats.propagationLatencies.record(transaction.header.time, this.state.clock);
     return result;
   }

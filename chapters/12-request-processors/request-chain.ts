@@ -43,6 +43,8 @@ export interface RequestChain {
   findSession(id: SessionId): Session | undefined;
   /** Reattaches a session to this server. The callback receives whether the session is still open. */
   resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void;
+  /** Calls back once no failure can bring back a session that `findSession` found closing or unknown. Default: at once. */
+  confirmExpiry?(id: SessionId, callback: () => void): void;
   /** Restarts the session's timeout. */
   touch(session: Session): void;
   /** Expires a session ahead of its timeout, if this server is the one that tracks that timeout. */

@@ -26,6 +26,11 @@ export class RequestOrder<R extends OrderedRequest> {
     return this.queue.length;
   }
 
+  /** Whether every earlier request has been answered. */
+  isNext(request: R): boolean {
+    return this.queue.peek() === request;
+  }
+
   /** Queues an uncommitted write, or a read that has to wait behind one. */
   add(request: R): void {
     this.queue.push(request);
@@ -37,7 +42,7 @@ export class RequestOrder<R extends OrderedRequest> {
    * @param processRead called for each read that was waiting only for this write
    */
   onWriteCompleted(write: R, processRead: (read: R) => void): void {
-    invariant('writes-complete-in-order', this.queue.peek() === write);
+    invariant('writes-complete-in-order', this.isNext(write));
     this.queue.shift();
     for (let next = this.queue.peek(); next !== undefined && !next.awaitsCommit; next = this.queue.peek()) {
       this.queue.shift();

@@ -50,6 +50,8 @@ export class RequestThrottler {
   private timer: Timer | null = null;
   /** Connections that have had a request dropped. */
   private readonly invalid = new WeakSet<Requester>();
+  /** The connection on which each session was last resumed. */
+  private readonly latestRequesters = new WeakMap<Request['session'], Requester>();
 
   constructor(dependencies: ThrottlerDependencies, settings: ThrottleSettings) {
     this.dependencies = dependencies;
@@ -68,6 +70,11 @@ export class RequestThrottler {
     this.queue.push(request);
     if (request.requester) request.requester.throttledCount++;
     this.wake();
+  }
+
+  /** Whatever the settings, the requests of the session's earlier connections are stale from now on. */
+  onSessionResumed(session: Request['session'], requester: Requester): void {
+    this.latestRequesters.set(session, requester);
   }
 
   /** Admits queued requests while there is capacity. */
@@ -124,7 +131,9 @@ export class RequestThrottler {
     // closeSession is never stale, because other clients may be waiting for the session's ephemeral nodes to be
     // deleted.
     const endsSession = operation.kind === 'write' && operation.session === 'ends';
-    if (!requestThrottleDropStale || requester === null || endsSession) return false;
+    if (requester === null || endsSession) return false;
+    if ((this.latestRequesters.get(session) ?? requester) !== requester) return true;
+    if (!requestThrottleDropStale) return false;
     if (requestStaleConnectionCheck && requester.isClosed) return true;
     return requestStaleLatencyCheck && this.dependencies.clock.monotonicMs() - receivedMs > session.timeoutMs;
   }

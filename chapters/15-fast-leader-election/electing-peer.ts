@@ -34,6 +34,8 @@ export interface ElectingPeer {
    * @param config the configuration text
    */
   processNewerConfig?(config: string): void;
+  /** Like `processNewerConfig`, for a proposed configuration that this server needs in order to vote for a joining server. */
+  processProposedConfig?(config: string): void;
   /** True if the server stepped down voluntarily and must be reelected, so every voter has to receive its vote. */
   readonly seeksReelection?: boolean;
   /** Whether the server stepped down because it did not hear from a quorum, so it may be unable to receive. */

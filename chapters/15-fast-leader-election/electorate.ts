@@ -59,7 +59,7 @@ export class Electorate {
   /** This server's first vote in a round: `self` if it may lead, and otherwise a placeholder. */
   initialVote(self: Candidate, role: ElectingPeer['role']): Candidate {
     const leader = this.membership.committed.votingMembers.has(this.id) ? this.id : NO_CANDIDATE.leader;
-    return { ...(role === 'observer' ? NO_CANDIDATE : self), leader };
+    return { ...(role === 'observer' && !this.isJoining(this.id) ? NO_CANDIDATE : self), leader };
   }
 
   /** Whether the configuration in a notification shows that this server has missed a reconfiguration. */

@@ -69,6 +69,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
    *     canSkipFinalizeWait   is true if the last leader has crashed, and all other voters agree
    *     onReply               lets a new leader give up early if a server that elected it is looking again
    *     tryNewRound           lets a server that is being added to the ensemble run for leader
+   *     configOfCandidate     tells the voters about such a server, if they have missed the change that adds it
    *     acceptLeader          joins a leader that the oracle chose, or whose quorum lacks only the servers of a
    *                           membership change that this server logged but that was never committed
    */
@@ -220,7 +221,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     if (notification === null || this.isShutDown) return;
     const { vote, config } = notification;
     // A server whose list of servers is out of date adopts the sender's. It shuts this election down and starts another.
-    if (this.attempt) this.extensions.adoptNewerConfig(config);
+    if (this.attempt) this.extensions.adoptConfigs(sender, notification);
     if (this.isShutDown) return;
     if (this.attempt && this.extensions.admit(this.attempt, sender, vote))
       this.onNotification(this.attempt, sender, vote);
@@ -262,7 +263,11 @@ export class FastLeaderElection implements QuorumCnxPeer {
   }
 
   sendNotification(to: ServerId, vote: Vote): void {
-    this.connections.send(to, encodeNotification({ vote, config: this.peer.membership.committed.toText() }));
+    const config = this.peer.membership.committed.toText();
+    this.connections.send(
+      to,
+      encodeNotification({ vote, config, proposedConfig: this.extensions.configOfCandidate(vote) }),
+    );
   }
 
   private decode(sender: ServerId, message: Buffer): Notification | null {

@@ -11,6 +11,7 @@
  *     36      int   message version             read only if more data follows
  *     40      int   configuration length        since version 2
  *     44      …     sender's configuration text
+ *      …      …     proposed configuration      Zoowalk only, in a vote for a joining server; Apache ignores it
  *
  * The formats are distinguished by length, because the first message goes to servers whose release is unknown.
  *
@@ -26,6 +27,8 @@ export interface Notification {
   readonly vote: Vote;
   /** The text of the sender's configuration; null in formats without one. */
   readonly config: string | null;
+  /** The text of the proposed configuration, if only that one makes the candidate a voter. */
+  readonly proposedConfig?: string | undefined;
 }
 
 /** A malformed notification. It is dropped, but the connection stays open. */
@@ -44,7 +47,11 @@ const CONFIG_OFFSET = 44;
 const FIRST_VERSION_WITH_CONFIG = 2;
 
 /** @apache quorum.FastLeaderElection#buildMsg */
-export function encodeNotification({ vote, config }: { readonly vote: Vote; readonly config: string }): Buffer {
+export function encodeNotification({
+  vote,
+  config,
+  proposedConfig = '',
+}: Notification & { readonly config: string }): Buffer {
   const configBytes = Buffer.from(config, 'utf8');
   const bytes = Buffer.alloc(CONFIG_OFFSET + configBytes.length);
   bytes.writeInt32BE(STATES.indexOf(vote.state), 0);
@@ -55,7 +62,7 @@ export function encodeNotification({ vote, config }: { readonly vote: Vote; read
   bytes.writeInt32BE(vote.version, 36);
   bytes.writeInt32BE(configBytes.length, 40);
   configBytes.copy(bytes, CONFIG_OFFSET);
-  return bytes;
+  return proposedConfig === '' ? bytes : Buffer.concat([bytes, Buffer.from(proposedConfig, 'utf8')]);
 }
 
 /** @throws {NotificationError} if the message is too short, has inconsistent lengths, or has an unknown state */
@@ -75,7 +82,7 @@ export function decodeNotification(bytes: Buffer): Notification {
     state,
     version,
   };
-  return { vote, config: version < FIRST_VERSION_WITH_CONFIG ? null : configOf(bytes) };
+  return version < FIRST_VERSION_WITH_CONFIG ? { vote, config: null } : { vote, ...configsOf(bytes) };
 }
 
 function versionOf(bytes: Buffer): number {
@@ -86,13 +93,15 @@ function versionOf(bytes: Buffer): number {
   return bytes.readInt32BE(36);
 }
 
-function configOf(bytes: Buffer): string {
+function configsOf(bytes: Buffer): Omit<Notification, 'vote'> {
   const availableBytes = bytes.length - CONFIG_OFFSET;
   const configBytes = availableBytes < 0 ? -1 : bytes.readInt32BE(40);
   if (configBytes < 0 || configBytes > availableBytes) {
     throw new NotificationError(`the configuration length is invalid for a message of ${bytes.length} bytes`);
   }
-  return bytes.toString('utf8', CONFIG_OFFSET, CONFIG_OFFSET + configBytes);
+  const end = CONFIG_OFFSET + configBytes;
+  const config = bytes.toString('utf8', CONFIG_OFFSET, end);
+  return end === bytes.length ? { config } : { config, proposedConfig: bytes.toString('utf8', end) };
 }
 
 /** The epoch in which a transaction was proposed. */

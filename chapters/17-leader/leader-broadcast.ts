@@ -19,7 +19,7 @@ import type { Broadcast, LearnerProgress } from '#17-leader/learner-handler.js';
 import type { LearnerRegistry } from '#17-leader/learner-registry.js';
 import { PingRounds } from '#17-leader/ping-rounds.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { decodeSessions, encodePacket, encodeRevalidateResult, unexpectedPacket } from '#29-zab/packet-codec.js';
+import { decodeSessions, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { type AckEpochPacket, type LearnerInfoPacket, type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 
 export class LeaderBroadcast implements Broadcast {
@@ -73,6 +73,7 @@ export class LeaderBroadcast implements Broadcast {
 
   stop(): void {
     this.quorumCheckTimer?.cancel();
+    this.health.stop();
     this.server.stop();
   }
 
@@ -81,10 +82,14 @@ export class LeaderBroadcast implements Broadcast {
     if (isFollower) this.server.proposals.sendOutstandingProposals((packet) => channel.send(packet));
   }
 
-  /** A learner's connection has ended. The same server may already have opened another. */
+  /** A learner has acknowledged NEWLEADER, and is about to be sent UPTODATE. */
+  onSynchronized(learner: LearnerProgress): void {
+    this.health.onSynchronized(learner);
+  }
+
+  /** A learner's connection has ended, or is being replaced. */
   removeLearner(learner: LearnerProgress): void {
     this.throttle.remove(learner);
-    if (this.learners.all.some(({ id }) => id === learner.id)) return;
     this.server.removeLearner(learner.id);
     this.pingRounds.removeLearner(learner.id);
   }
@@ -94,7 +99,9 @@ export class LeaderBroadcast implements Broadcast {
   }
 
   /** @throws {ChannelError | ArchiveError} if the packet is malformed or belongs to an earlier phase */
-  processPacket({ id, channel }: LearnerProgress, packet: LearnerPacket): void {
+  processPacket(learner: LearnerProgress, packet: LearnerPacket): void {
+    const { id, channel, phase } = learner;
+    invariant('only-synchronized-learners-are-heard', phase === 'broadcast');
     const { server } = this;
     switch (packet.type) {
       case PacketType.request:
@@ -102,6 +109,7 @@ export class LeaderBroadcast implements Broadcast {
         else server.readBarrier(() => channel.send(encodePacket({ type: PacketType.sync })));
         return;
       case PacketType.ack:
+        this.health.onAck(learner, packet.zxid);
         server.processAck(id, packet.zxid);
         return;
       case PacketType.ping:
@@ -109,12 +117,9 @@ export class LeaderBroadcast implements Broadcast {
         server.proposals.onPingReply(id, packet.zxid);
         this.pingRounds.onPingReply(id);
         return;
-      case PacketType.revalidate: {
-        const isOpen = server.revalidateSession(id, packet);
-        const result = encodeRevalidateResult({ sessionId: packet.sessionId, isOpen });
-        channel.send(encodePacket({ type: PacketType.revalidate, result }));
+      case PacketType.revalidate:
+        server.revalidateSession(id, packet, (result) => channel.send(encodePacket({ type: packet.type, result })));
         return;
-      }
       default:
         throw unexpectedPacket(packet satisfies LearnerInfoPacket | AckEpochPacket);
     }

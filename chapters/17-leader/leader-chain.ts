@@ -15,7 +15,8 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
 import { epochZxid } from '#29-zab/quorum-packets.js';
 
-interface LeaderHooks extends Pick<PrimaryChainDependencies, 'readBarrier' | 'report' | 'expiryHorizonMs'> {
+interface LeaderHooks
+  extends Pick<PrimaryChainDependencies, 'readBarrier' | 'runInOrder' | 'report' | 'expiryHorizonMs'> {
   readonly propose: (request: Request) => void;
   readonly reconfig: ReconfigCoordinator | null;
   readonly onFailure: (error: unknown) => void;

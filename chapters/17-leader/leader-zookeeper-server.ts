@@ -27,7 +27,7 @@ import { ReconfigCoordinator } from '#17-leader/reconfig/reconfig-coordinator.js
 import { LeaderStats } from '#17-leader/stats/leader-stats.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberLog } from '#29-zab/member/member-log.js';
-import type { SessionTimeout } from '#29-zab/packet-codec.js';
+import { encodeRevalidateResult, type SessionTimeout } from '#29-zab/packet-codec.js';
 import type { RequestPacket, RevalidatePacket } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
@@ -40,7 +40,7 @@ export interface LearnerSet {
   sendToFollowers(packet: Buffer): void;
   sendToObservers(packet: Buffer): void;
   /** The learners that have acknowledged NEWLEADER. */
-  readonly synced: readonly Pick<LearnerProgress, 'id' | 'isFollower' | 'ackedZxid'>[];
+  readonly synced: readonly Pick<LearnerProgress, 'id' | 'isFollower'>[];
   readonly observerStats: readonly LearnerStats[];
 }
 
@@ -95,6 +95,7 @@ export class LeaderZooKeeperServer {
     const { zkServer, chain, finalProcessor } = setupRequestProcessors(member, epoch, {
       propose: (request) => this.propose(request),
       readBarrier: (callback) => this.readBarrier(callback),
+      runInOrder: (task) => this.runInOrder(task),
       report: () => this.stats.report(learners.synced, learners.observerStats, this.proposals.pendingSyncCount),
       expiryHorizonMs: dependencies.expiryHorizonMs,
       reconfig: this.reconfig,
@@ -147,6 +148,7 @@ export class LeaderZooKeeperServer {
   /** A server has logged a transaction and all earlier ones. */
   processAck(id: ServerId, ackedZxid: Zxid): void {
     this.stats.ackLatencies.onAck(id, ackedZxid);
+    this.reconfig?.onAck(id, ackedZxid);
     this.proposals.processAck(id, ackedZxid);
   }
 
@@ -166,20 +168,27 @@ export class LeaderZooKeeperServer {
 
   /** Answers a `sync`: calls back when every write that came before it is committed. */
   readBarrier(callback: () => void): void {
-    const startBarrier = (): void => {
-      const barrierZxid = this.lastProposedZxid;
-      this.proposals.readBarrier(() => {
-        invariant('sync-is-answered-after-all-earlier-commits', this.lastCommittedZxid >= barrierZxid);
-        callback();
-      });
-    };
-    if (this.reconfig?.gate) this.reconfig.gate.runInOrder(startBarrier);
-    else startBarrier();
+    this.runInOrder(() => this.startReadBarrier(callback));
+  }
+
+  private startReadBarrier(callback: () => void): void {
+    const barrierZxid = this.lastProposedZxid;
+    this.proposals.readBarrier(() => {
+      invariant('sync-is-answered-after-all-earlier-commits', this.lastCommittedZxid >= barrierZxid);
+      callback();
+    });
+  }
+
+  /** Runs a task once all earlier writes have been proposed, which is immediately unless a reconfig is at the gate. */
+  private runInOrder(task: () => void): void {
+    if (this.reconfig?.gate) this.reconfig.gate.runInOrder(task);
+    else task();
   }
 
   /** A learner has disconnected. */
   removeLearner(id: ServerId): void {
     this.stats.ackLatencies.removeServer(id);
+    this.reconfig?.removeLearner(id);
     this.proposals.removeLearner(id);
   }
 
@@ -196,11 +205,26 @@ export class LeaderZooKeeperServer {
     }
   }
 
-  /** Moves a session to the learner to which its client has reconnected. @returns whether the session is still open */
-  revalidateSession(learnerId: ServerId, { sessionId, timeoutMs }: RevalidatePacket): boolean {
-    const session = this.chain.findSession(sessionId);
-    if (session === undefined || session.isClosing) return false;
-    this.chain.onSessionMoved(session, timeoutMs, learnerId);
-    return true;
+  /**
+   * Moves a session to the learner to which its client has reconnected, and replies whether it is still open.
+   *
+   * In Zoowalk the reply waits like a `sync`. An expiry is final only once it is committed, and a deposed leader may not
+   * know the session at all. And the learner could mistake an uncommitted write from the client's last connection for a
+   * new one, because a client may start its xids over.
+   */
+  revalidateSession(
+    learnerId: ServerId,
+    { sessionId, timeoutMs }: RevalidatePacket,
+    reply: (result: Buffer) => void,
+  ): void {
+    this.runInOrder(() => {
+      const session = this.chain.findSession(sessionId);
+      const isOpen = session !== undefined && !session.isClosing;
+      if (isOpen) this.chain.onSessionMoved(session, timeoutMs, learnerId);
+      const answer = (): void => reply(encodeRevalidateResult({ sessionId, isOpen }));
+      const isIdle = this.lastCommittedZxid === this.lastProposedZxid && this.proposals.pendingSyncCount === 0;
+      if (isOpen && isIdle) answer();
+      else this.startReadBarrier(answer);
+    });
   }
 }

@@ -13,6 +13,7 @@
 import type { Listener, Timer } from '#00-introduction/world.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { enforceInitLimit } from '#17-leader/health/init-limit-deadline.js';
+import { LaterEpochCheck } from '#17-leader/health/later-epoch-check.js';
 import { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
 import { Leadership, LeadershipEndedError } from '#17-leader/leadership.js';
 import { listenOrBackOff } from '#17-leader/learner-cnx-acceptor.js';
@@ -54,6 +55,8 @@ export class Leader implements Role, LearnerMaster {
    * part of the leader's history, and so commits with NEWLEADER. By default, every call to it does nothing.
    */
   private readonly adminChanges: AdminChanges;
+  /** Zoowalk only: steps down for a learner that has promised a later epoch, and so could never join this one. */
+  private readonly laterEpoch: LaterEpochCheck;
 
   constructor(member: EnsembleMember) {
     this.member = member;
@@ -65,6 +68,7 @@ export class Leader implements Role, LearnerMaster {
       onFailure: (error) => this.leadership.fail(error),
     });
     this.adminChanges = new AdminChanges(member);
+    this.laterEpoch = new LaterEpochCheck(member.epochs, this.leadership);
   }
 
   async run(): Promise<void> {
@@ -141,11 +145,13 @@ export class Leader implements Role, LearnerMaster {
     // Logged proposals are part of this server's history, and the next leader decides whether they survive.
     await database.applyUncommitted(state.phase === 'broadcast' ? state.server.proposals.outstandingProposals : []);
     epochs.advanceToZxid(database.lastAppendedZxid);
+    this.laterEpoch.persist();
   }
 
   // ------------------------------------------------------------- the steps of a learner, which may join in any phase
 
   async negotiateEpoch(channel: HandshakeChannel, id: ServerId, acceptedEpoch: bigint): Promise<DiscoveryResult> {
+    if (this.state.phase === 'broadcast') this.laterEpoch.check(id, acceptedEpoch);
     const result = await this.newEpoch.negotiateEpoch(channel, id, acceptedEpoch);
     await this.adminChanges.backupInstalled;
     return result;
@@ -156,9 +162,11 @@ export class Leader implements Role, LearnerMaster {
     if (this.state.phase === 'broadcast') this.state.addLearner(learner);
   }
 
-  async waitForBroadcast(id: ServerId): Promise<LeaderBroadcast> {
-    await this.newEpoch.waitForNewLeaderAck(id);
-    return this.broadcastStarted.promise;
+  async waitForBroadcast(learner: LearnerProgress): Promise<LeaderBroadcast> {
+    await this.newEpoch.waitForNewLeaderAck(learner.id);
+    const broadcast = await this.broadcastStarted.promise;
+    broadcast.onSynchronized(learner);
+    return broadcast;
   }
 
   get outstandingBytes(): number {

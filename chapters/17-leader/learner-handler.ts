@@ -31,8 +31,9 @@ import {
 } from '#29-zab/quorum-packets.js';
 
 /**
- * How far one learner has come in replicating the leader's history, like `Progress` in etcd's Raft. The record lasts as
- * long as the connection. Only the learner's handler changes it, and the rest of the leader reads it.
+ * How far one learner has come through the phases. A server has at most one such record, which lasts as long as its
+ * connection. Only the learner's handler changes it. What the learner has acknowledged is recorded only in `Proposals`,
+ * and is discarded together with this record.
  */
 export interface LearnerProgress {
   readonly id: ServerId;
@@ -45,11 +46,6 @@ export interface LearnerProgress {
   phase: ZabPhase;
   /** Whether it is synchronized with SNAP rather than DIFF or TRUNC. */
   needsSnapshot: boolean;
-  /**
-   * The highest zxid that it has acknowledged on this connection since UPTODATE, which shows whether it keeps up; null
-   * before the first. Commits depend on the tally in `Proposals`, which includes the leader's own ACKs.
-   */
-  ackedZxid: Zxid | null;
 }
 
 /**
@@ -68,7 +64,7 @@ export interface LearnerMaster {
    */
   startForwarding(learner: LearnerProgress): void;
   /** Counts a learner's ACK of NEWLEADER. Resolves once a quorum has sent one, and this server serves clients. */
-  waitForBroadcast(id: ServerId): Promise<Broadcast>;
+  waitForBroadcast(learner: LearnerProgress): Promise<Broadcast>;
 }
 
 /** A learner master in the broadcast phase. */
@@ -182,15 +178,13 @@ export class LearnerHandler {
   private async joinBroadcast(learner: LearnerProgress, epoch: bigint): Promise<void> {
     const { channel, master, limits } = this;
     limits.onSynchronized(learner.isFollower);
-    const broadcast = await master.waitForBroadcast(learner.id);
+    const broadcast = await master.waitForBroadcast(learner);
     invariant('learners-serve-only-in-an-established-epoch', master.member.epochs.current >= epoch);
     channel.send(encodePacket({ type: PacketType.upToDate }));
     limits.onUpToDateSent();
     const onPacket = (record: QuorumPacket): void => {
       const packet = decodePacket(record, 'learner');
       learner.traffic.count(packet);
-      if (packet.type === PacketType.ack && (learner.ackedZxid === null || packet.zxid > learner.ackedZxid))
-        learner.ackedZxid = packet.zxid;
       broadcast.onPacket(learner, packet);
     };
     await channel.readPackets(onPacket, () => broadcast.onBatchDone());

@@ -10,7 +10,7 @@ import type { Connection } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { LearnerStats } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import { LearnerAdmission } from '#17-leader/health/learner-admission.js';
+import { LearnerAdmission, replacedError } from '#17-leader/health/learner-admission.js';
 import type { LearnerSet } from '#17-leader/leader-zookeeper-server.js';
 import { LearnerHandler, type LearnerMaster, type LearnerProgress } from '#17-leader/learner-handler.js';
 import { LearnerTraffic } from '#17-leader/stats/learner-traffic.js';
@@ -94,17 +94,11 @@ export class LearnerRegistry implements LearnerSet {
       await this.admission.waitUntilGone(incumbent);
       if (channel.isClosed) throw new ChannelError('closed the connection');
     }
+    // Synchronization may truncate what the old connection acknowledged, so those ACKs must stop counting first.
+    for (const old of this.all) if (old.id === id) this.remove(old.channel, replacedError(channel));
     const traffic = new LearnerTraffic(id, channel, this.master.member);
-    const learner: LearnerProgress = {
-      id,
-      isFollower,
-      channel,
-      traffic,
-      phase: 'discovery',
-      needsSnapshot: false,
-      ackedZxid: null,
-    };
-    this.admission.admit(learner, this.all);
+    const learner: LearnerProgress = { id, isFollower, channel, traffic, phase: 'discovery', needsSnapshot: false };
+    this.admission.onAdmitted(learner);
     this.connections.set(channel, learner);
     return learner;
   }
@@ -116,6 +110,8 @@ export class LearnerRegistry implements LearnerSet {
    */
   startForwarding(learner: LearnerProgress): void {
     invariant('forwarding-starts-during-synchronization', learner.phase === 'synchronization');
+    if (learner.channel.isClosed) throw new ChannelError('closed the connection');
+    invariant('one-progress-record-per-server', this.all.filter(({ id }) => id === learner.id).length === 1);
     const { metrics, quorumSettings } = this.master.member;
     if (learner.needsSnapshot) metrics.snapCount++;
     else metrics.diffCount++;
@@ -135,7 +131,8 @@ export class LearnerRegistry implements LearnerSet {
   private remove(channel: QuorumChannel, error: unknown): void {
     const learner = this.connections.get(channel);
     channel.close();
-    this.connections.delete(channel);
+    // A connection that was replaced is removed again when its handler ends.
+    if (!this.connections.delete(channel) && error instanceof ChannelError) return;
     if (learner) {
       this.forwarding.delete(learner);
       this.options.onDisconnect(learner);

@@ -2,10 +2,13 @@
  * A learner's side of dynamic reconfiguration. These packets change its configuration, besides their usual effect:
  *
  *     PROPOSAL of a reconfig      proposes the new configuration, which is persisted before the transaction is logged
- *     COMMIT, COMMITANDACTIVATE   activates it; the second also names the next leader
- *     INFORMANDACTIVATE           both steps at once for an observer; during synchronization, also a plain INFORM
+ *     COMMITANDACTIVATE           activates it, and names the next leader
+ *     INFORMANDACTIVATE           both steps at once, for an observer
  *     NEWLEADER                   proposes the leader's latest configuration, which is persisted before the ACK
  *     UPTODATE                    activates that one, unless it is a reconfig that is still waiting for its commit
+ *
+ * A plain COMMIT activates nothing by itself. A prospective leader sends one for every transaction in its log, before a
+ * joint quorum has acknowledged NEWLEADER.
  *
  * @apache server.quorum.Learner#syncWithLeader, server.quorum.Follower#processPacket, server.quorum.QuorumPeer#processReconfig
  */
@@ -44,6 +47,8 @@ export class LearnerReconfig {
   private readonly role: PeerRole;
   /** What NEWLEADER carried. */
   private newLeader: { readonly configuration: QuorumVerifier; readonly epoch: bigint } | null = null;
+  /** The last reconfig with a plain COMMIT. UPTODATE, or a reconfig that follows it, proves that it is committed. */
+  private inherited: QuorumVerifier | null = null;
   /** The committed configuration at the last `checkConfiguration`. */
   private knownConfiguration: QuorumVerifier;
 
@@ -87,24 +92,31 @@ export class LearnerReconfig {
   }
 
   /** @throws {ChannelError} if the configuration cannot be parsed */
-  onProposal({ txn }: ProposalPacket): void {
+  onProposal({ txn }: Pick<ProposalPacket, 'txn'>): void {
     const { membership } = this.member;
     const configuration = this.configurationIn(txn);
+    if (configuration === null) return;
+    this.activateInherited();
     // Synchronization may replay a reconfig that this server has already superseded.
-    if (configuration !== null && configuration.version > membership.latest.version) membership.propose(configuration);
+    if (configuration.version > membership.latest.version) membership.propose(configuration);
   }
 
   onCommit(packet: CommitPacket | CommitAndActivatePacket): void {
     const { proposed } = this.member.membership;
     if (proposed?.version !== packet.zxid) return;
-    this.activate(proposed, packet.type === PacketType.commitAndActivate ? packet.designatedLeaderId : null);
+    if (packet.type === PacketType.commitAndActivate) this.activate(proposed, packet.designatedLeaderId);
+    else this.inherited = proposed;
   }
 
   /** @throws {ChannelError} if the configuration cannot be parsed */
   onInform(packet: InformPacket | InformAndActivatePacket): void {
+    if (packet.type === PacketType.inform) {
+      this.onProposal(packet);
+      this.onCommit({ type: PacketType.commit, zxid: packet.txn.zxid });
+      return;
+    }
     const configuration = this.configurationIn(packet.txn);
-    if (configuration === null) return;
-    this.activate(configuration, packet.type === PacketType.informAndActivate ? packet.designatedLeaderId : null);
+    if (configuration !== null) this.activate(configuration, packet.designatedLeaderId);
   }
 
   /** @throws {ChannelError} if a new configuration has changed the leader or this server's role, so that it must reconnect */
@@ -127,18 +139,25 @@ export class LearnerReconfig {
   private onNewLeader({ configuration: text, epoch }: NewLeaderPacket): void {
     if (text === null || !this.member.quorumSettings.reconfigEnabled) return;
     const configuration = this.parseConfiguration(text);
+    if (configuration.version > (this.inherited?.version ?? configuration.version)) this.activateInherited();
     this.member.membership.propose(configuration);
     this.newLeader = { configuration, epoch };
   }
 
   /** A configuration's version is the zxid of its reconfig. One that this leader proposed itself may never commit. */
   private onUpToDate(): void {
+    this.activateInherited();
     if (this.newLeader === null) return;
     const { configuration, epoch } = this.newLeader;
     const { version } = configuration;
     const isFromCurrentEpoch = version > epochZxid(epoch) && epochOf(version as Zxid) === epoch;
     const isUncommitted = isFromCurrentEpoch && version > this.member.database.tree.lastProcessedZxid;
     if (!isUncommitted) this.activate(configuration, null);
+  }
+
+  private activateInherited(): void {
+    if (this.inherited !== null) this.activate(this.inherited, null);
+    this.inherited = null;
   }
 
   private activate(configuration: QuorumVerifier, designatedLeaderId: ServerId | null): void {

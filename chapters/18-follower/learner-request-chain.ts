@@ -174,6 +174,8 @@ export class LearnerRequestChain implements RequestChain {
     if (oldest?.session.id !== header.clientId || oldest.xid !== header.cxid) return null;
     // An expiry has cxid 0, which some clients also use for their first request.
     if (body.type === OpCode.closeSession && oldest.operation.opcode !== OpCode.closeSession) return null;
+    // A late write from the client's last connection can have the same xid. The leader answers an earlier `sync` first.
+    if (oldest.requester?.order.isNext(oldest) === false) return null;
     this.forwardedWrites.shift();
     return oldest;
   }

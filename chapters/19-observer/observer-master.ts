@@ -16,6 +16,7 @@ import type { Listener, Timer } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { isReconfigTxn } from '#06-network-protocol/txn.js';
+import type { ServerId } from '#14-leader-election/server-id.js';
 import { FORWARDED_BUDGET_BYTES } from '#17-leader/health/learner-throttle.js';
 import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
@@ -29,6 +30,7 @@ import type {
 import { LearnerRegistry } from '#17-leader/learner-registry.js';
 import type { ObserverRelay } from '#18-follower/follower.js';
 import type { LearnerContext } from '#18-follower/learner-role.js';
+import { SessionRoutes } from '#19-observer/session-routes.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { decodePacket, decodeSessions, encodePacket, peekRecord, unexpectedPacket } from '#29-zab/packet-codec.js';
@@ -51,6 +53,8 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
   private readonly context: LearnerContext;
   private readonly observers: LearnerRegistry;
   private readonly listeners: Promise<readonly Listener[]>;
+  /** Zoowalk only: stops a session's late write after it has moved between this server and its observers. */
+  private readonly routes: SessionRoutes;
   private isThrottling = false;
   private timer: Timer | null = null;
   /** Who is waiting for each outstanding reply from the leader, oldest first. Null stands for this server. */
@@ -65,6 +69,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
     const { member, upstream } = context;
     this.context = context;
     this.member = member;
+    this.routes = new SessionRoutes(member.cnxns);
     this.observers = new LearnerRegistry(this, {
       acceptsFollowers: false,
       onDisconnect: () => {},
@@ -98,8 +103,11 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
   // --------------------------------------------------------------------------- discovery and synchronization
 
   /** The epoch is already established, so there is no quorum to wait for. */
-  async negotiateEpoch(channel: HandshakeChannel): Promise<DiscoveryResult> {
+  async negotiateEpoch(channel: HandshakeChannel, _: ServerId, acceptedEpoch: bigint): Promise<DiscoveryResult> {
     const { epoch } = this.context.upstream;
+    // Without a reply it moves on to the leader, which can start an epoch that includes it.
+    if (acceptedEpoch > epoch)
+      throw new ChannelError(`has accepted epoch ${acceptedEpoch}, and cannot join epoch ${epoch}`);
     channel.send(encodePacket({ type: PacketType.leaderInfo, epoch }));
     const reply = decodePacket(await channel.readPacket(), 'learner');
     if (reply.type !== PacketType.ackEpoch) throw unexpectedPacket(reply, PacketType.ackEpoch);
@@ -150,6 +158,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
     const { zxid } = txn;
     invariant('observers-get-only-applied-transactions', zxid <= this.member.database.tree.lastProcessedZxid);
     this.observers.sendToObservers(this.encodeInform(txn));
+    this.routes.onCommit(txn);
     for (const { targetZxid, wake } of this.zxidWaiters) if (targetZxid <= zxid) wake();
   }
 
@@ -165,6 +174,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
     switch (packet.type) {
       case PacketType.request:
       case PacketType.revalidate:
+        this.routes.check(packet, observer);
         this.trackPendingReply(packet, observer);
         upstream.channel.send(encodePacket(packet));
         return;
@@ -199,11 +209,14 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
   // ----------------------------------------------------------------------------------------- routing replies
 
   onLocalRequest({ buffer, byteOffset, length }: Uint8Array): void {
-    this.trackPendingReply(decodePacket(peekRecord(Buffer.from(buffer, byteOffset, length)), 'learner'), null);
+    const packet = decodePacket(peekRecord(Buffer.from(buffer, byteOffset, length)), 'learner');
+    this.routes.check(packet, null);
+    this.trackPendingReply(packet, null);
   }
 
   relayReply(reply: SyncPacket | RevalidateReplyPacket): boolean {
     const { sync, revalidate } = this.pendingReplies;
+    if (reply.type === PacketType.revalidate) this.routes.onRevalidateReply(reply.result);
     const requester = (reply.type === PacketType.sync ? sync : revalidate).shift();
     requester?.channel.send(encodePacket(reply));
     return Boolean(requester);

@@ -284,13 +284,14 @@ test.each([
   const ensemble = await ReconfigurableEnsemble.start();
   const { member } = ensemble.member(3).peer ?? expect.unreachable();
   const designated: bigint[] = [];
-  const synced = [{ id: serverId(2n), isFollower: true, ackedZxid: zxid(0x1_0000_0000n + acked) }];
+  const synced = [{ id: serverId(2n), isFollower: true }];
   const change = new ReconfigCoordinator(
     { ...member, designateLeader: (id) => designated.push(id) },
     { synced },
     () => {},
   );
   member.membership.propose(parseQuorum(`${line(1)}\n${line(2)}\nversion=100000005`, 'the proposal'));
+  change.onAck(serverId(2n), zxid(0x1_0000_0000n + acked));
   change.onCommit(zxid(0x1_0000_0005n));
   expect(designated).toEqual(expected);
 });
@@ -374,7 +375,7 @@ describe('a reconfiguration is rejected', () => {
   test('if its quorum depends on a follower that has not yet learned that it is an observer', async () => {
     const ensemble = await ReconfigurableEnsemble.start({ observers: 1 });
     const { member } = ensemble.member(3).peer ?? expect.unreachable();
-    const synced = [1n, 2n, 4n].map((id) => ({ id: serverId(id), isFollower: true, ackedZxid: null }));
+    const synced = [1n, 2n, 4n].map((id) => ({ id: serverId(id), isFollower: true }));
     const change = new ReconfigCoordinator(member, { synced }, () => {});
     const request = { joiningServers: line(4), leavingServers: '1,2', newMembers: null, curConfigId: -1n };
     expect(() => change.prepare(request, zxid(0x1_0000_0009n))).toThrow('NewConfigNoQuorum');

@@ -18,6 +18,9 @@ import { ACCEPTED_EPOCH, CURRENT_EPOCH, TMP_EXTENSION, writeEpochFile } from '#2
 
 export const epochOf = (zxid: Zxid): bigint => zxid >> 32n;
 
+/** The highest epoch that an ensemble takes over from elsewhere. An epoch has 31 bits, and future elections need some. */
+export const MAX_FOREIGN_EPOCH = 0x7000_0000n;
+
 export class Epochs {
   private readonly disk: Disk;
   private readonly directory: string;

@@ -87,23 +87,38 @@ export class PeerReconfiguration {
    * @returns whether the election must restart
    */
   adoptNewerConfig(text: string): boolean {
+    const { committed, proposed } = this.membership;
+    const newer = this.parseIfNewer(text, committed);
+    if (newer === null) return false;
+    this.membership.activate(newer);
+    // Restart if the proposed configuration was superseded, too. Otherwise the election would still wait for its quorum.
+    if (newer.equals(committed) && this.membership.proposed === proposed) return false;
+    this.world.log.info(`the membership has changed; restarting the election with\n${text}`);
+    return true;
+  }
+
+  /** Like `adoptNewerConfig`, for a configuration that is only proposed. This server then requires a joint quorum. */
+  adoptProposedConfig(text: string): boolean {
+    const newer = this.parseIfNewer(text, this.membership.latest);
+    if (newer === null) return false;
+    this.membership.propose(newer);
+    this.world.log.info(`a change of membership is pending; restarting the election with\n${text}`);
+    return true;
+  }
+
+  /** @returns null if this server ignores the configuration */
+  private parseIfNewer(text: string, known: QuorumVerifier): QuorumVerifier | null {
     const { peer, quorumOptions } = this.configuration;
-    if (!peer.reconfigEnabled || !this.peer.isLooking()) return false;
+    if (!peer.reconfigEnabled || !this.peer.isLooking()) return null;
     try {
       const newer = parseQuorum(text, RECEIVED_CONFIG_NAME, quorumOptions);
-      if (newer.version <= this.membership.committed.version) return false;
+      if (newer.version <= known.version) return null;
       if (newer.votingMembers.size === 0) throw new ConfigError(`${RECEIVED_CONFIG_NAME} has no voting members`);
-      const { committed, proposed } = this.membership;
-      this.membership.activate(newer);
-      // Restart if the proposed configuration was superseded, too. Otherwise the election would still wait for its
-      // quorum.
-      if (newer.equals(committed) && this.membership.proposed === proposed) return false;
-      this.world.log.info(`the membership has changed; restarting the election with\n${text}`);
-      return true;
+      return newer;
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       this.world.log.warn('ignoring an invalid configuration from another server', error);
-      return false;
+      return null;
     }
   }
 

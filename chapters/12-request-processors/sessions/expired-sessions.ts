@@ -3,6 +3,7 @@
  * outstanding changes, so when thousands of sessions expire together, the work is spread over batches. At least one
  * session is closed per batch, however busy the server is.
  */
+import type { SessionId } from '#06-network-protocol/ids.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 
 /** With at most this many outstanding changes, an expired session is closed immediately. */
@@ -14,6 +15,8 @@ export class ExpiredSessions {
   private readonly changes: { readonly count: number };
   private readonly closeSession: (session: Session) => void;
   private readonly pending = new Set<Session>();
+  /** The handshakes that wait for the close of their session. */
+  private readonly waiters = new Map<SessionId, (() => void)[]>();
 
   /**
    * @param changes the outstanding changes
@@ -45,5 +48,15 @@ export class ExpiredSessions {
    */
   closeNow(session: Session): void {
     if (this.pending.delete(session)) this.closeSession(session);
+  }
+
+  /** Calls back when the closeSession of a closing session has been applied. */
+  afterClose(id: SessionId, callback: () => void): void {
+    this.waiters.set(id, [...(this.waiters.get(id) ?? []), callback]);
+  }
+
+  onClosed(id: SessionId): void {
+    for (const callback of this.waiters.get(id) ?? []) callback();
+    this.waiters.delete(id);
   }
 }

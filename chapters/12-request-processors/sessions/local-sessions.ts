@@ -153,6 +153,11 @@ export class LocalSessions implements RequestChain {
     callback(true);
   }
 
+  confirmExpiry(id: SessionId, callback: () => void): void {
+    if (this.chain.confirmExpiry) this.chain.confirmExpiry(id, callback);
+    else callback();
+  }
+
   touch(session: Session): void {
     if (this.isLocal(session)) this.localSessions.touch(session);
     else this.chain.touch(session);

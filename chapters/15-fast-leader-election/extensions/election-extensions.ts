@@ -11,6 +11,7 @@ import { missedOurVote } from '#15-fast-leader-election/extensions/missed-vote.j
 import { Probe } from '#15-fast-leader-election/extensions/probe.js';
 import { Reconnector } from '#15-fast-leader-election/extensions/reconnector.js';
 import { leaderWithSmallerQuorum } from '#15-fast-leader-election/extensions/smaller-quorums.js';
+import type { Notification } from '#15-fast-leader-election/notification.js';
 import type { ElectionConnections } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
 interface Attempt {
@@ -67,9 +68,17 @@ export class ElectionExtensions<A extends Attempt> {
     return this.probe.voteToBroadcast(vote);
   }
 
-  adoptNewerConfig(config: string | null): void {
-    if (config !== null && this.election.electorate.isNewerConfig(config))
-      this.election.peer.processNewerConfig?.(config);
+  adoptConfigs(sender: ServerId, notification: Notification): void {
+    const { peer, electorate, candidacy } = this.election;
+    const { config, proposedConfig } = notification;
+    if (config !== null && electorate.isNewerConfig(config)) peer.processNewerConfig?.(config);
+    else if (proposedConfig !== undefined && this.joiners.mustLearnOf(sender, notification, candidacy))
+      peer.processProposedConfig?.(proposedConfig);
+  }
+
+  configOfCandidate({ state, leader }: Vote): string | undefined {
+    const { peer, electorate } = this.election;
+    return state === 'looking' && electorate.isJoining(leader) ? peer.membership.proposed?.toText() : undefined;
   }
 
   /** @returns whether the voting rule applies to the notification */

@@ -1,13 +1,15 @@
 /**
  * Zoowalk only. A *joiner* is a voter only in the proposed configuration, and starts an election without a candidate.
  * If the leader fails during the reconfiguration, a joiner may have the most recent log. Its extra transactions may be
- * committed, in which case only a server that has them may lead, so it must be able to run for election.
+ * committed, in which case only a server that has them may lead, so it must be able to run for election. A
+ * voter that has missed the proposal learns it from the votes for the joiner.
  */
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import type { Candidate, ElectionRound } from '#15-fast-leader-election/election-round.js';
 import type { Electorate } from '#15-fast-leader-election/electorate.js';
+import { configVersionOf, type Notification } from '#15-fast-leader-election/notification.js';
 import { NO_CANDIDATE_ID } from '#15-fast-leader-election/vote-format.js';
 
 /** The notification timeout at which a joining server withdraws its own candidacy. */
@@ -30,6 +32,18 @@ export class Joiners {
   }
 
   /**
+   * Whether another voter supports a candidate that this server does not know, and that is more up to date than this
+   * server. A joiner's own word is not enough: if no voter has the proposal, it was not committed and is not needed.
+   */
+  mustLearnOf(sender: ServerId, { vote, config }: Notification, candidacy: Candidate): boolean {
+    const [committed] = this.electorate.verifiers;
+    const isSameBase = committed.votingMembers.has(sender) && configVersionOf(config ?? '') === committed.version;
+    const isAhead =
+      vote.peerEpoch === candidacy.peerEpoch ? vote.zxid > candidacy.zxid : vote.peerEpoch > candidacy.peerEpoch;
+    return isSameBase && isAhead && !this.electorate.isVoter(vote.leader);
+  }
+
+  /**
    * Called on a notification timeout.
    * @param candidacy this server as a candidate
    * @returns the vote with which this server starts a new round, to run or to withdraw; null if the round continues
@@ -41,13 +55,13 @@ export class Joiners {
 
   /** Whether this server is a joiner that has received votes, but none for a candidate as up to date as itself. */
   private shouldRun({ proposal, votes }: ElectionRound): boolean {
-    const { id, role } = this.self;
-    const isJoiner = role === 'participant' && proposal.leader === NO_CANDIDATE_ID && this.electorate.isVoter(id);
+    const { id } = this.self;
+    const isJoiner = proposal.leader === NO_CANDIDATE_ID && this.electorate.isJoining(id);
     return isJoiner && [...votes.keys()].some((sender) => sender !== id);
   }
 
   /**
-   * A voter that has not seen the proposed configuration cannot vote for a joiner. After a while the joiner withdraws,
+   * An Apache voter that has not seen the proposed configuration cannot vote for a joiner. After a while the joiner withdraws,
    * because an equally up-to-date voter may have appeared.
    */
   private shouldWithdraw({ proposal }: ElectionRound, timeoutMs: number): boolean {

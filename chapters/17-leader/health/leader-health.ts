@@ -1,6 +1,6 @@
 /** Detects the failures that counting connections misses: a hung disk, or a configuration under which this leader is stuck. */
 
-import { hex, NO_ZXID } from '#06-network-protocol/ids.js';
+import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { AckQuorumCheck } from '#17-leader/health/ack-quorum-check.js';
@@ -34,13 +34,20 @@ export class LeaderHealth {
     this.ackQuorumCheck = new AckQuorumCheck(member);
   }
 
+  onSynchronized(learner: LearnerProgress): void {
+    if (learner.isFollower) this.syncLimitChecks.set(learner, new SyncLimitCheck(leaderTimeouts(this.member)));
+    this.updateOracle(this.followerIds);
+  }
+
+  onAck(learner: LearnerProgress, ackedZxid: Zxid): void {
+    this.syncLimitChecks.get(learner)?.updateAck(ackedZxid, this.server.lastProposedZxid);
+  }
+
   /** Disconnects the followers that have left a proposal unacknowledged for `syncLimit`. Call this once per ping round. */
   dropLaggingFollowers(): void {
+    const { lastProposedZxid } = this.server;
     for (const learner of this.learners.synced) {
-      if (!learner.isFollower || learner.ackedZxid === null) continue;
-      const check = this.syncLimitChecks.get(learner) ?? new SyncLimitCheck(leaderTimeouts(this.member));
-      this.syncLimitChecks.set(learner, check);
-      const overdueZxid = check.check(this.server.lastProposedZxid, learner.ackedZxid);
+      const overdueZxid = this.syncLimitChecks.get(learner)?.check(lastProposedZxid) ?? null;
       if (overdueZxid === null) continue;
       learner.channel.close(`has not acknowledged proposal 0x${hex(overdueZxid)} within syncLimit; check its disk`);
     }
@@ -56,13 +63,28 @@ export class LeaderHealth {
   checkMembership(syncedIds: ReadonlySet<ServerId>): void {
     const { id, membership } = this.member;
     if (membership.committed instanceof QuorumOracleMaj) {
-      membership.committed.onFollowerCountChange(syncedIds.size - 1);
+      this.updateOracle(this.followerIds);
       // If the oracle agrees, proposals that were waiting for a lost follower can commit without it.
       this.server.proposals.processAck(id, NO_ZXID);
     }
     const blockedReason = this.ackQuorumCheck.check(syncedIds, this.followerIds);
     if (this.isSoleVoterAtNewAddress()) this.leadership.stepDown('its quorum address has changed');
     else if (blockedReason !== null) this.leadership.stepDown(blockedReason);
+  }
+
+  /**
+   * The oracle stands in for the other voter only while that one does not follow. Otherwise its ACK alone could commit
+   * a proposal that this server, which the oracle lets continue alone, has not logged.
+   */
+  private updateOracle(followerIds: ReadonlySet<ServerId>): void {
+    const { committed } = this.member.membership;
+    if (committed instanceof QuorumOracleMaj)
+      committed.onFollowerCountChange([...followerIds].filter((id) => committed.votingMembers.has(id)).length);
+  }
+
+  /** The next election may need the oracle. */
+  stop(): void {
+    this.updateOracle(new Set());
   }
 
   private get followerIds(): ReadonlySet<ServerId> {

@@ -9,7 +9,7 @@ import { isResponding, isSilent } from '#17-leader/health/duplicate-learner.js';
 import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
 import type { LearnerProgress } from '#17-leader/learner-handler.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
+import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { type LearnerInfoPacket, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
 
 /** The limit on learners that are not in the configuration. */
@@ -60,10 +60,7 @@ export class LearnerAdmission {
       throw duplicateIdError(id, `which is connected from ${channel.remoteText} and responding`);
   }
 
-  /** Closes any older connection from the same server. */
-  admit(learner: LearnerProgress, others: readonly LearnerProgress[]): void {
-    const reason = `opened a new connection from ${learner.channel.remoteText}. If this repeats, two servers may have the same myid`;
-    for (const { id, channel } of others) if (id === learner.id) channel.close(reason);
+  onAdmitted(learner: LearnerProgress): void {
     this.admittedMs.set(learner, this.member.world.clock.monotonicMs());
   }
 
@@ -79,6 +76,10 @@ export class LearnerAdmission {
     return hasVoted || isSilent(world.clock, staleConnectionMs, incumbent.channel);
   }
 }
+
+/** Why a server's older connection is closed. */
+export const replacedError = ({ remoteText }: QuorumChannel): ChannelError =>
+  new ChannelError(`opened a new connection from ${remoteText}. If this repeats, two servers may have the same myid`);
 
 const duplicateIdError = (id: ServerId, detail: string): ChannelError =>
   new ChannelError(`claims to be server ${id}, ${detail}; two servers may have the same myid`);

@@ -26,7 +26,7 @@ import { decodePacket, encodePacket, peekRecord } from '#29-zab/packet-codec.js'
 import { PacketType } from '#29-zab/quorum-packets.js';
 
 interface Learners {
-  readonly synced: readonly Pick<LearnerProgress, 'id' | 'isFollower' | 'ackedZxid'>[];
+  readonly synced: readonly Pick<LearnerProgress, 'id' | 'isFollower'>[];
 }
 
 export class ReconfigCoordinator {
@@ -35,6 +35,8 @@ export class ReconfigCoordinator {
   readonly chainHooks: Pick<PrimaryChainDependencies, 'reconfigure' | 'beforePrep'>;
   private readonly member: EnsembleMember;
   private readonly learners: Learners;
+  /** The followers that have logged the pending reconfiguration, and how far: the candidates for the next leader. */
+  private readonly successors = new Map<ServerId, Zxid>();
 
   constructor(member: EnsembleMember, learners: Learners, onFailure: (error: unknown) => void) {
     this.member = member;
@@ -82,6 +84,15 @@ export class ReconfigCoordinator {
     world.log.info(`proposed a new configuration:\n${configuration.toText()}`);
   }
 
+  onAck(id: ServerId, ackedZxid: Zxid): void {
+    const { proposed } = this.member.membership;
+    if (proposed !== null && ackedZxid >= proposed.version) this.successors.set(id, ackedZxid);
+  }
+
+  removeLearner(id: ServerId): void {
+    this.successors.delete(id);
+  }
+
   /** @returns the packet to broadcast: the same one, unless it is the COMMIT or INFORM of the pending reconfiguration */
   withActivation(encoded: Buffer): Buffer {
     const { proposed } = this.member.membership;
@@ -91,14 +102,14 @@ export class ReconfigCoordinator {
       return encodePacket({
         ...packet,
         type: PacketType.commitAndActivate,
-        designatedLeaderId: this.designatedLeader(packet.zxid),
+        designatedLeaderId: this.designatedLeader(),
       });
     }
     if (packet.type === PacketType.inform && packet.txn.zxid === proposed.version) {
       return encodePacket({
         ...packet,
         type: PacketType.informAndActivate,
-        designatedLeaderId: this.designatedLeader(packet.txn.zxid),
+        designatedLeaderId: this.designatedLeader(),
       });
     }
     return encoded;
@@ -112,17 +123,16 @@ export class ReconfigCoordinator {
     const { id, membership, world, designateLeader } = this.member;
     const { proposed } = membership;
     if (proposed?.version !== zxid) return;
-    const leaderId = this.designatedLeader(zxid);
+    const leaderId = this.designatedLeader();
+    this.successors.clear();
     membership.activate(proposed);
     world.log.info(`activated a new configuration, with server ${leaderId} as leader:\n${proposed.toText()}`);
     if (leaderId !== id) designateLeader(leaderId);
   }
 
-  private designatedLeader(reconfigZxid: Zxid): ServerId {
-    const followerAcks = new Map<ServerId, Zxid>();
-    for (const { id, ackedZxid } of this.followers)
-      if (ackedZxid !== null && ackedZxid >= reconfigZxid) followerAcks.set(id, ackedZxid);
-    return this.member.membership.designatedLeader(this.member.id, followerAcks);
+  private designatedLeader(): ServerId {
+    const { id, membership } = this.member;
+    return membership.designatedLeader(id, new Map([...this.successors].filter(([follower]) => follower !== id)));
   }
 
   private get followers(): Learners['synced'] {

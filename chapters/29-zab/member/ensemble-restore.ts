@@ -10,7 +10,7 @@
  * Invariant: like any transaction, the restore takes effect on all servers or on none, whenever the leader fails.
  */
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { epochOf } from '#29-zab/epochs.js';
+import { epochOf, MAX_FOREIGN_EPOCH } from '#29-zab/epochs.js';
 import { epochZxid } from '#29-zab/quorum-packets.js';
 import type { Database } from '#32-storage/database.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
@@ -20,9 +20,6 @@ import { deferred } from '#runtime/deferred.js';
 export class RestoreError extends Error {
   override readonly name = 'RestoreError';
 }
-
-/** An epoch has 31 bits, and future elections need part of that range. */
-const MAX_SNAPSHOT_EPOCH = 0x7000_0000n;
 
 export class EnsembleRestore {
   /**
@@ -43,7 +40,7 @@ export class EnsembleRestore {
   constructor(snapshot: TreeAndSessions) {
     this.snapshot = snapshot;
     this.lastEpoch = epochOf(snapshot.tree.lastProcessedZxid);
-    if (this.lastEpoch > MAX_SNAPSHOT_EPOCH) {
+    if (this.lastEpoch > MAX_FOREIGN_EPOCH) {
       throw new RestoreError(
         `The snapshot is from epoch ${this.lastEpoch}, which leaves too few epochs for future elections; nothing has changed`,
       );

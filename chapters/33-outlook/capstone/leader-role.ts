@@ -12,7 +12,7 @@ import { Leadership } from '#17-leader/leadership.js';
 import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
-import { decodePacket, decodeSessions, encodeRevalidateResult, unexpectedPacket } from '#29-zab/packet-codec.js';
+import { decodePacket, decodeSessions, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import { epochZxid, type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import { EventQueue } from '#33-outlook/capstone/event-queue.js';
@@ -210,11 +210,7 @@ export class LeaderRole implements Role {
       server.touchSessions(decodeSessions(packet.sessions));
       server.proposals.onPingReply(id, packet.zxid);
     } else if (packet.type === PacketType.revalidate) {
-      const isOpen = server.revalidateSession(id, packet);
-      follower.sendPacket({
-        type: packet.type,
-        result: encodeRevalidateResult({ sessionId: packet.sessionId, isOpen }),
-      });
+      server.revalidateSession(id, packet, (result) => follower.sendPacket({ type: packet.type, result }));
     } else throw unexpectedPacket(packet);
   }
 
@@ -252,7 +248,7 @@ export class LeaderRole implements Role {
       sendToObservers: () => {},
       observerStats: [],
       get synced() {
-        return synced().map(([id]) => ({ id, isFollower: true, ackedZxid: null }));
+        return synced().map(([id]) => ({ id, isFollower: true }));
       },
     };
   }

@@ -78,9 +78,9 @@ export class EnsembleFaultInjector {
     for (const [fault, count] of this.armed) {
       const { trigger } = fault;
       if (occurrence === null || trigger?.event !== occurrence.event) continue;
-      if (count + 1 < trigger.skips + trigger.times) this.armed.set(fault, count + 1);
+      if (count + 1 < trigger.every * trigger.times) this.armed.set(fault, count + 1);
       else this.armed.delete(fault);
-      if (count < trigger.skips) continue;
+      if ((count + 1) % trigger.every !== 0) continue;
       // Without a delay, this still precedes the end of the server's turn, in which its packets leave.
       this.zoo.simulation.schedule(trigger.delayMs, () => this.isStopped || this.strike(aimAt(fault, occurrence)));
     }
@@ -141,6 +141,9 @@ export class EnsembleFaultInjector {
         return;
       case 'stalled disk':
         zoo.member(fault.server).machine.stallDisk(fault.forMs);
+        return;
+      case 'other disks stalled':
+        for (const { id, machine } of zoo.members) if (Number(id) !== fault.server) machine.stallDisk(fault.forMs);
         return;
       case 'fsync error':
       case 'full disk':

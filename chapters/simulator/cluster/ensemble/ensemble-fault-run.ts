@@ -124,8 +124,8 @@ export class EnsembleFaultRun {
     if (!hasViolation()) {
       faults.healAll();
       for (const client of this.clients) client.stop();
-      // The original membership may have no quorum without the lost servers, and weights cannot be restored one by one.
-      nemesis?.stop(faults.lostServers.size === 0 && !plan.features.includes('weights'));
+      // The original membership may have no quorum without the lost servers, or be out of reach with a feature.
+      nemesis?.stop(faults.lostServers.size === 0 && plan.features.length === 0);
       await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
     }
     this.violation = findViolation() ?? this.checkFinalState(isDone());

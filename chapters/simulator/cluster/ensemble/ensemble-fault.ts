@@ -13,6 +13,8 @@ export type DataFault = { readonly atMs: number; readonly forMs: number } & (
   | { readonly kind: 'fsync error' | 'full disk' | 'slow disk'; readonly server: number }
   /** The disk completes nothing. A server that waits for it on its event loop freezes. */
   | { readonly kind: 'stalled disk'; readonly server: number }
+  /** Every disk but this server's stalls, so its ACKs wait for a quorum. */
+  | { readonly kind: 'other disks stalled'; readonly server: number }
   /**
    * Restarts a server with an empty disk. The wipe waits until all servers have converged, because a quorum that
    * includes a wiped server could otherwise lose committed writes.
@@ -89,7 +91,7 @@ export function formatEnsembleFault(fault: EnsembleFault): string {
   const { trigger } = fault;
   if (trigger === undefined) return formatEffect(fault);
   const repeats = trigger.times > 1 ? `, ${trigger.times} times` : '';
-  return `${trigger.delayMs} ms after ${trigger.event} (skipping ${trigger.skips}${repeats}), aimed there: ${formatEffect(fault)}`;
+  return `${trigger.delayMs} ms after ${trigger.event} (at 1 in ${trigger.every}${repeats}), aimed there: ${formatEffect(fault)}`;
 }
 
 function formatEffect(fault: EnsembleFault): string {
@@ -105,6 +107,8 @@ function formatEffect(fault: EnsembleFault): string {
       return `the disk of server ${fault.server} is slow ${duration}`;
     case 'stalled disk':
       return `the disk of server ${fault.server} stalls ${duration}`;
+    case 'other disks stalled':
+      return `the disks of all servers but ${fault.server} stall ${duration}`;
     case 'wiped disk':
       return `server ${fault.server} restarts with an empty disk, once all servers have converged`;
     case 'interrupted start':

@@ -28,6 +28,7 @@ export const FEATURES = [
   'short sessions',
   'zxid rollover',
   'heavy load',
+  'long distances',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -11,6 +11,8 @@ const TICK_MS = 500;
 const OBSERVER_MASTER_PORT = 2191;
 const NEW_SERVERS = 2;
 const NETWORKS = { ideal: IDEAL_NETWORK, normal: DEFAULT_NETWORK, faulty: FAULTY_NETWORK };
+/** Keeps many packets in flight, of which a crash loses a different number on each connection. */
+const LONG_DISTANCE_MS = [1, 80] as const;
 const MANY_FILES = { snapCount: 20, txnLogSizeLimitBytes: 2000 };
 
 /** Bursts of requests that exceed these limits and fill these TCP windows. */
@@ -36,7 +38,11 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
     // A new server would have to be in a group, and an oracle ignores weights.
     lines: has('weights') && newServers === 0 && !has('an oracle') ? randomWeights(random, participants) : [],
     ...(has('an oracle') && { oraclePick: 1 + random.integer(participants) }),
-    network: { ...NETWORKS[plan.network], ...(has('heavy load') && HEAVY_LOAD.network) },
+    network: {
+      ...NETWORKS[plan.network],
+      ...(has('heavy load') && HEAVY_LOAD.network),
+      ...(has('long distances') && { latencyMs: LONG_DISTANCE_MS }),
+    },
     server: {
       tickTimeMs: TICK_MS,
       skipAcl: reconfig,

@@ -31,8 +31,8 @@ export type ProtocolEvent = (typeof PROTOCOL_EVENTS)[number];
 
 export interface Trigger {
   readonly event: ProtocolEvent;
-  /** How many occurrences to let pass, and how many of the following ones to strike at. */
-  readonly skips: number;
+  /** The fault strikes at every nth occurrence, this many times. */
+  readonly every: number;
   readonly times: number;
   readonly delayMs: number;
 }
@@ -90,7 +90,7 @@ export function occurrenceAtClient({ packet, from, to }: PacketEntry): Occurrenc
 }
 
 /** Redirects a fault to the machines of an event. A fault on a link then affects what the event's server receives. */
-export function aimAt(fault: EnsembleFault, { server, client }: Occurrence): EnsembleFault {
+export function aimAt(fault: EnsembleFault, { server, client }: Omit<Occurrence, 'event'>): EnsembleFault {
   if ('client' in fault) return { ...fault, client: client ?? fault.client };
   if ('server' in fault) return { ...fault, server };
   if ('to' in fault) return { ...fault, to: server, from: fault.from === server ? fault.to : fault.from };

@@ -130,7 +130,10 @@ export class StateChecker {
       return;
     }
     const holders = this.serversWhere((disk) => disk.holdsConfiguration(version));
-    if (!previous.containsQuorum(holders) || !configuration.containsQuorum(holders))
+    // A server with a full disk may skip a version that changes no quorum.
+    const isJoint =
+      configuration.equals(previous) || (previous.containsQuorum(holders) && configuration.containsQuorum(holders));
+    if (!isJoint)
       this.fail(
         'configurations-are-committed-jointly',
         `${activation()}, which only {${[...holders].join(', ')}} have saved`,

@@ -14,15 +14,20 @@ import {
   type Feature,
 } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { serverCountOf } from '#simulator/cluster/ensemble/ensemble-setup.js';
-import { PROTOCOL_EVENTS, type ProtocolEvent, type Trigger } from '#simulator/cluster/ensemble/protocol-events.js';
+import {
+  aimAt,
+  PROTOCOL_EVENTS,
+  type ProtocolEvent,
+  type Trigger,
+} from '#simulator/cluster/ensemble/protocol-events.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 /** A seed picks some of these groups, and then some kinds from each. */
 const FAULT_GROUPS: readonly (readonly FaultKind[])[] = [
   FAULT_KINDS,
-  ['crash', 'crash the leader', 'silent crash', 'power loss', 'interrupted start', 'permanent crash'],
-  ['stalled connections', 'half-open connections', 'slow link', 'isolate the leader', 'one-way partition'],
-  ['stalled disk', 'slow disk', 'fsync error', 'full disk', 'wiped disk'],
+  ['crash', 'crash the leader', 'silent crash', 'power loss', 'interrupted start'],
+  ['stalled connections', 'half-open connections', 'isolate the leader', 'one-way partition'],
+  ['stalled disk', 'other disks stalled', 'slow disk', 'fsync error', 'full disk', 'wiped disk'],
   [
     'client crash',
     'silent client crash',
@@ -35,9 +40,11 @@ const FAULT_GROUPS: readonly (readonly FaultKind[])[] = [
 
 const DURATION_MS = 12_000;
 const HEAVY_DURATION_MS = 6000;
-const MAX_FAULTS = 24;
 /** Faults come in bursts, because most bugs need a second one while the ensemble recovers from the first. */
-const MAX_BURST_GAP_MS = 1500;
+const MAX_BURSTS = 6;
+const MAX_BURST_FAULTS = 5;
+const MAX_BURST_GAP_MS = 1000;
+const CLIENT_EVENTS = PROTOCOL_EVENTS.filter((event) => event.startsWith('a client'));
 
 /** @param reconfig whether a client continuously reconfigures the ensemble. Default: for two seeds in five */
 export function createSwarmPlan(seed: number, reconfig?: boolean): EnsemblePlan {
@@ -58,38 +65,50 @@ export function createSwarmPlan(seed: number, reconfig?: boolean): EnsemblePlan 
 function probabilityOf(feature: Feature, { participants, reconfig }: EnsemblePlan): number {
   if (feature === 'an oracle') return participants === 2 && !reconfig ? 2 / 3 : 0;
   if (feature === 'new servers' || feature === 'a single voter allowed') return reconfig ? 1 / 2 : 0;
-  return feature === 'short sessions' ? 1 / 3 : 1 / 6;
+  return feature === 'short sessions' || feature === 'long distances' ? 1 / 3 : 1 / 6;
 }
 
 function randomFaults(random: SeededRandom, plan: EnsemblePlan): EnsembleFault[] {
+  const { durationMs } = plan;
   const ids = Array.from({ length: serverCountOf(plan) }, (_, index) => index + 1);
   const kinds = subsetOf(random, FAULT_GROUPS, 1 / 2).flatMap((group) => subsetOf(random, group, 2 / group.length));
-  const events = subsetOf(
-    random,
-    PROTOCOL_EVENTS.filter((event) => plan.reconfig || !event.includes('config')),
-    1 / 4,
-  );
+  const possibleEvents = PROTOCOL_EVENTS.filter((event) => plan.reconfig || !event.includes('config'));
+  const events = subsetOf(random, possibleEvents, 1 / 4);
   const triggerProbability = random.pick([0, 1 / 3, 2 / 3]);
-  let atMs = 0;
-  const faults = Array.from({ length: 2 + random.integer(MAX_FAULTS) }, (): EnsembleFault => {
-    const kind = random.pick(kinds);
-    const isInBurst = random.withProbability(1 / 2);
-    atMs = (isInBurst ? atMs + skewedMs(random, MAX_BURST_GAP_MS) : random.integer(plan.durationMs)) % plan.durationMs;
+  const draw = (kind: FaultKind, atMs: number): EnsembleFault => {
     const forMs = skewedMs(random, kind === 'stalled disk' ? MAX_STALL_MS : MAX_FAULT_MS);
-    const fault = { ...randomEnsembleFault(random, kind, ids, plan.clients), atMs, forMs };
-    return random.withProbability(triggerProbability) ? { ...fault, trigger: randomTrigger(random, events) } : fault;
-  });
+    return { ...randomEnsembleFault(random, kind, ids, plan.clients), atMs, forMs };
+  };
+  const faults: EnsembleFault[] = [];
+  for (let bursts = 1 + random.integer(MAX_BURSTS); bursts > 0; bursts--) {
+    const victims = { server: random.pick(ids), client: 1 + random.integer(plan.clients) };
+    let atMs = Math.max(0, random.integer(durationMs) - MAX_BURST_GAP_MS);
+    for (let count = 1 + random.integer(MAX_BURST_FAULTS); count > 0; count--) {
+      const drawn = draw(random.pick(kinds), Math.min(atMs, durationMs - 1));
+      const fault = random.withProbability(2 / 3) ? aimAt(drawn, victims) : drawn;
+      const event = random.pick('client' in fault ? CLIENT_EVENTS : events);
+      faults.push(
+        random.withProbability(triggerProbability) ? { ...fault, trigger: randomTrigger(random, event) } : fault,
+      );
+      atMs += skewedMs(random, MAX_BURST_GAP_MS);
+    }
+  }
+  for (let count = random.pick([0, 0, 1, 1, 2]); count > 0; count--) {
+    const event = plan.reconfig && random.withProbability(1 / 2) ? 'a leader proposes a reconfig' : random.pick(events);
+    const trigger = { ...randomTrigger(random, event), times: 1 };
+    faults.push({ ...draw('permanent crash', random.integer(durationMs)), trigger });
+  }
   // A new server is started while the ensemble is already running.
   for (const server of ids.slice(plan.participants + plan.observers))
-    faults.push({ kind: 'crash', server, atMs: 0, forMs: random.integer(plan.durationMs / 2) });
+    faults.push({ kind: 'crash', server, atMs: 0, forMs: random.integer(durationMs / 2) });
   return faults.sort((one, other) => one.atMs - other.atMs);
 }
 
-const randomTrigger = (random: SeededRandom, events: readonly ProtocolEvent[]): Trigger => ({
-  event: random.pick(events),
-  skips: random.pick([0, 0, 1, 2]),
-  times: random.pick([1, 1, 2, 3]),
-  delayMs: random.pick([0, 0, 1, skewedMs(random, 300)]),
+const randomTrigger = (random: SeededRandom, event: ProtocolEvent): Trigger => ({
+  event,
+  every: random.pick([1, 1, 1, 2, 3, 7]),
+  times: random.pick([1, 2, 3, 12]),
+  delayMs: random.pick([0, 0, skewedMs(random, 10), skewedMs(random, 300)]),
 });
 
 /** Half of these durations are uniform. In the other half, milliseconds are as likely as seconds. */

@@ -1,0 +1,34 @@
+/**
+ * Zoowalk only. Lets a server back in that has accepted a later epoch than the established one, from a prospective leader
+ * that then failed. It must keep that promise, so only a still later epoch can include it.
+ */
+import type { ServerId } from '#14-leader-election/server-id.js';
+import type { Leadership } from '#17-leader/leadership.js';
+import { type Epochs, MAX_FOREIGN_EPOCH } from '#29-zab/epochs.js';
+import { ChannelError } from '#29-zab/quorum-channel.js';
+
+export class LaterEpochCheck {
+  private readonly epochs: Epochs;
+  private readonly leadership: Leadership;
+  private laterEpoch = 0n;
+
+  constructor(epochs: Epochs, leadership: Leadership) {
+    this.epochs = epochs;
+    this.leadership = leadership;
+  }
+
+  /** @throws {ChannelError} if the learner has accepted a later epoch, in which case this server steps down */
+  check(id: ServerId, acceptedEpoch: bigint): void {
+    const { current } = this.epochs;
+    if (acceptedEpoch <= current || acceptedEpoch > MAX_FOREIGN_EPOCH) return;
+    const reason = `has accepted epoch ${acceptedEpoch}, and cannot join epoch ${current}`;
+    if (acceptedEpoch > this.laterEpoch) this.laterEpoch = acceptedEpoch;
+    this.leadership.stepDown(`server ${id} ${reason}`);
+    throw new ChannelError(reason);
+  }
+
+  /** Call this when the role has ended. The next epoch then exceeds the learner's, even if it is decided without it. */
+  persist(): void {
+    if (this.laterEpoch > this.epochs.accepted) this.epochs.setAccepted(this.laterEpoch);
+  }
+}
