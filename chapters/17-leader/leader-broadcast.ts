@@ -135,7 +135,8 @@ export class LeaderBroadcast implements Broadcast {
    * stops replying times out after `syncLimit`.
    */
   private checkQuorum(): void {
-    const { id, world, verifier } = this.member;
+    const { id, world, verifier, epochs } = this.member;
+    invariant('leader-has-promised-no-later-epoch', epochs.accepted === this.epoch);
     this.health.dropLaggingFollowers();
     this.pingRounds.startRound(world.clock.monotonicMs(), this.throttle.isThrottling);
     this.learners.ping(this.server.proposals.pingZxid);

@@ -156,6 +156,7 @@ export class LeaderZooKeeperServer {
   private apply(proposal: Proposal): void {
     const { zxid, bytes, request } = proposal;
     invariant('commits-are-consecutive', this.lastCommittedZxid === NO_ZXID || zxid === this.lastCommittedZxid + 1n);
+    invariant('only-proposals-are-committed', zxid <= this.dependencies.member.database.lastAppendedZxid);
     this.lastCommittedZxid = zxid;
     this.stats.onCommit(proposal);
     this.backlog.onCommit(request, bytes.length);

@@ -15,6 +15,7 @@
  * @apache server.quorum.Leader#propose, server.quorum.Leader#tryToCommit, server.quorum.Leader#processSync
  */
 import type { Buffer } from 'node:buffer';
+import { invariant } from '#00-introduction/invariant.js';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { epochOf } from '#29-zab/epochs.js';
@@ -56,7 +57,10 @@ export class Proposals<P extends LoggedTxn> {
   private readonly sink: ProposalSink<P>;
   /** The proposals that are not committed yet, oldest first. */
   private readonly outstanding = new Fifo<P>();
-  /** The highest zxid that each server has acknowledged. Servers log in order, so it covers all earlier ones. */
+  /**
+   * The highest zxid that each server has acknowledged on its current connection, like `Match` in etcd's Raft. Servers
+   * log in order, so it covers all earlier ones.
+   */
   private readonly ackedZxids = new Map<ServerId, Zxid>();
   /** The last zxid that may be proposed in this epoch. */
   private readonly maxZxid: Zxid;
@@ -99,6 +103,7 @@ export class Proposals<P extends LoggedTxn> {
    * @lab 17.1
    */
   propose(proposal: P): boolean {
+    invariant('proposals-are-in-zxid-order', proposal.zxid > this.lastProposedZxid);
     if (proposal.zxid > this.maxZxid) return false;
     this.lastProposedZxid = proposal.zxid;
     this.outstanding.push(proposal);
@@ -157,6 +162,7 @@ export class Proposals<P extends LoggedTxn> {
 
   /** @lab 17.3 helper */
   private commit(proposal: P): void {
+    invariant('commits-are-in-zxid-order', proposal.zxid > this.lastCommittedZxid);
     this.lastCommittedZxid = proposal.zxid;
     this.sink.sendToFollowers(encodePacket({ type: PacketType.commit, zxid: proposal.zxid }));
     this.sink.sendToObservers(encodePacket({ type: PacketType.inform, txn: proposal }));
@@ -175,8 +181,9 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Called when a server has disconnected. It may return with an empty disk, so nothing that it has logged so far can be
-   * relied on. Whether it still counts as having confirmed a pending `sync` is unspecified.
+   * Called when a server's connection has ended or is replaced. It may return with an empty disk, or be told to truncate
+   * its log, so nothing that it has logged so far can be relied on. Whether it still counts as having confirmed a pending
+   * `sync` is unspecified.
    *
    * @lab 17.4
    */

@@ -91,9 +91,11 @@ class Follower implements LearnerRole {
   }
 
   onLogged({ zxid }: LoggedTxn): void {
+    const { member, upstream } = this.context;
     invariant('follower-acknowledges-in-zxid-order', zxid > this.lastAckedZxid);
+    invariant('follower-acknowledges-only-in-its-accepted-epoch', member.epochs.accepted === upstream.epoch);
     this.lastAckedZxid = zxid;
-    this.context.upstream.channel.send(encodePacket({ type: PacketType.ack, zxid }));
+    upstream.channel.send(encodePacket({ type: PacketType.ack, zxid }));
   }
 
   async stop(): Promise<void> {

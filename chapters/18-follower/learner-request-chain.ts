@@ -164,7 +164,8 @@ export class LearnerRequestChain implements RequestChain {
   /**
    * Removes and returns the forwarded write that produced a transaction; null if this server did not forward it. Each
    * session numbers its own requests, and one that has moved can have writes in flight on several servers. The cost must
-   * not depend on the number of writes in flight.
+   * not depend on the number of writes in flight. A client may reuse an xid on a new connection, so a write should not
+   * match while an earlier `sync` of its client is unanswered (`requester.order.isNext`).
    *
    * @lab 18.2
    */
@@ -174,7 +175,7 @@ export class LearnerRequestChain implements RequestChain {
     if (oldest?.session.id !== header.clientId || oldest.xid !== header.cxid) return null;
     // An expiry has cxid 0, which some clients also use for their first request.
     if (body.type === OpCode.closeSession && oldest.operation.opcode !== OpCode.closeSession) return null;
-    // A late write from the client's last connection can have the same xid. The leader answers an earlier `sync` first.
+    // The leader answers in order, so this is the rejection of a late write from the client's last connection.
     if (oldest.requester?.order.isNext(oldest) === false) return null;
     this.forwardedWrites.shift();
     return oldest;

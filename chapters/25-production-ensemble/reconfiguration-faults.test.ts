@@ -1,24 +1,7 @@
-/** Simulates ensembles that are reconfigured continually while faults are injected. */
+/** Runs in which a reconfiguration leaves an election in a rare state. coverage-marks.test.ts has the random search. */
 import { expect, test } from 'vitest';
-import { formatEnsembleDiagram } from '#simulator/cluster/ensemble/ensemble-diagram.js';
 import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { createEnsemblePlan, formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
-
-const SEEDS = 20;
-
-test('reconfiguration violates no invariant under random faults', async () => {
-  let changes = 0;
-  for (let seed = 1; seed <= SEEDS; seed++) {
-    const run = await runEnsemblePlan(createEnsemblePlan(seed, { observerSource: 'either', reconfig: true }));
-    const { violation, plan } = run;
-    if (violation)
-      expect.fail(
-        `Invariant ${violation.invariant} violated: ${violation.details}.\n${formatPlan(plan)}\n${formatEnsembleDiagram(run)}`,
-      );
-    changes += run.nemesis?.reconfigCount ?? 0;
-  }
-  expect(changes).toBeGreaterThan(5 * SEEDS);
-});
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 
 test.each([
   [800160, 'the joining server is in a later round than the voters'],

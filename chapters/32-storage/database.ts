@@ -210,6 +210,7 @@ export class Database {
    * This departs from the Zab paper, which delivers nothing before it is committed. Between two broadcast phases, as after
    * a restart, the tree and `committedLog` reflect the whole log, and synchronization treats all of it as committed. That
    * is safe because the server has no clients until the next leader has either committed that history or truncated it.
+   * Read-only mode is the exception: as in Apache's server, its clients can read a write that never commits.
    * @param uncommitted oldest first; proposals that were not appended are skipped
    * @throws {DiskError} (as a rejection)
    */

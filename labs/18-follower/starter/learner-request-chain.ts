@@ -145,7 +145,8 @@ export class LearnerRequestChain implements RequestChain {
   /**
    * Removes and returns the forwarded write that produced a transaction; null if this server did not forward it. Each
    * session numbers its own requests, and one that has moved can have writes in flight on several servers. The cost must
-   * not depend on the number of writes in flight.
+   * not depend on the number of writes in flight. A client may reuse an xid on a new connection, so a write should not
+   * match while an earlier `sync` of its client is unanswered (`requester.order.isNext`).
    *
    * @lab 18.2
    */

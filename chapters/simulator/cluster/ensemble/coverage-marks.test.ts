@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import { COVERAGE_MARKS, countCoverageMarks } from '#simulator/cluster/ensemble/coverage-marks.js';
 import { formatEnsembleDiagram } from '#simulator/cluster/ensemble/ensemble-diagram.js';
 import { runEnsemblePlan, shrinkEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { createEnsemblePlan, formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
 import { proves } from '#testing/harness/proves.js';
 
 const SEEDS = 60;
@@ -10,7 +11,7 @@ const SEEDS = 60;
 test('every invariant holds under any faults, and the runs reach every coverage mark', async () => {
   const seen = new Set<string>();
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const run = await runEnsemblePlan(createEnsemblePlan(seed, { observerSource: 'either' }));
+    const run = await runEnsemblePlan(createSwarmPlan(seed));
     if (run.violation) {
       const { plan, violation } = await shrinkEnsemblePlan(run);
       expect.fail(

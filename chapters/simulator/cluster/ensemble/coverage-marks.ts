@@ -26,6 +26,14 @@ export const COVERAGE_MARKS = [
   'a client sent a write to a follower or observer',
   'a client sent a sync to a follower or observer',
   'an observer synchronized from a follower',
+  'a client resumed its session and reused an xid',
+  'a server reported that a session had expired',
+  'a client connected to a read-only server',
+  'a configuration was activated',
+  'a new server became a voter',
+  'a leader ran out of zxids',
+  'a fault struck at a step of the protocol',
+  'the ensemble recovered without a lost server',
 ] as const;
 
 export type CoverageMark = (typeof COVERAGE_MARKS)[number];
@@ -38,6 +46,7 @@ export function countCoverageMarks(run: EnsembleFaultRun): ReadonlyMap<CoverageM
   };
   countServerMarks(run, count);
   countSessionMarks(run, count);
+  countMembershipMarks(run, count);
   return counts;
 }
 
@@ -68,8 +77,10 @@ function countServerMarks({ plan, events, checker, zoo, faults }: EnsembleFaultR
   for (const { machine } of zoo.members) {
     const stops = machine.logEntries.filter(({ message }) => message.startsWith('shutting down after a fatal error'));
     count('a server stopped after a disk error', stops.length);
+    count('a leader ran out of zxids', machine.logEntries.filter(({ message }) => message.endsWith('run out of zxids')).length);
   }
   count('a server restarted with an empty disk', faults.wipedDisks);
+  count('a fault struck at a step of the protocol', faults.triggeredCount);
   const isObserverLogEntry = ({ message }: { message: string }): boolean => /^synchronizing observer/.test(message);
   if (plan.observerSource === 'followers') {
     const seen = zoo.members.flatMap(({ machine }) => machine.logEntries.filter(isObserverLogEntry));
@@ -85,8 +96,10 @@ function countSessionMarks({ transcript, checker, events }: EnsembleFaultRun, co
     const { packet, from, to } = entry;
     if (packet.kind === 'event') count('a watch fired');
     if (packet.kind === 'connectResponse') {
-      const { sessionId } = packet.details.record as ConnectResponse;
-      if ((servers.get(sessionId) ?? from) !== from) count('a session moved to another server');
+      const { sessionId, timeOut, readOnly } = packet.details.record as ConnectResponse;
+      if (timeOut === 0) count('a server reported that a session had expired');
+      else if (readOnly) count('a client connected to a read-only server');
+      if (timeOut > 0 && (servers.get(sessionId) ?? from) !== from) count('a session moved to another server');
       servers.set(sessionId, from);
     }
     const leader = leaders.find(({ atMs }) => atMs < entry.atMs)?.server;
@@ -94,12 +107,24 @@ function countSessionMarks({ transcript, checker, events }: EnsembleFaultRun, co
     if (opcodeOf(entry) === OpCode.sync) count('a client sent a sync to a follower or observer');
     if (opcodeOf(entry) === OpCode.setData) count('a client sent a write to a follower or observer');
   }
+  const writes = new Set<string>();
   for (const { header, body } of checker.history) {
+    const write = `${header.clientId} ${header.cxid}`;
+    if (header.cxid > 0 && writes.has(write)) count('a client resumed its session and reused an xid');
+    writes.add(write);
     if (body.type !== OpCode.closeSession) continue;
     // A cxid of 0 means that no client requested the close.
     if (header.cxid === 0) count('a session expired');
     if (body.record?.paths2Delete?.length) count('ephemeral nodes were deleted with their session');
   }
+}
+
+function countMembershipMarks({ zoo, stateChecker, faults }: EnsembleFaultRun, count: MarkCounter): void {
+  for (const { votingMembers } of stateChecker?.configurations.slice(1) ?? []) {
+    count('a configuration was activated');
+    if ([...votingMembers.keys()].some((id) => !zoo.verifier.allMembers.has(id))) count('a new server became a voter');
+  }
+  count('the ensemble recovered without a lost server', Math.sign(faults.lostServers.size));
 }
 
 const opcodeOf = ({ packet }: PacketEntry): unknown => (packet.details.header as { type?: number } | null)?.type;

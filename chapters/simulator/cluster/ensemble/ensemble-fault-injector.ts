@@ -27,6 +27,8 @@ type ClientFault = Extract<EnsembleFault, { readonly client: number }>;
 export class EnsembleFaultInjector {
   /** The number of disks that were replaced with empty ones. */
   wipedDisks = 0;
+  /** The number of times that a trigger has fired. */
+  triggeredCount = 0;
   /** The servers that have crashed for good. */
   readonly lostServers = new Set<SimulatedMember>();
   /** Restarts the process on a client machine. */
@@ -81,6 +83,7 @@ export class EnsembleFaultInjector {
       if (count + 1 < trigger.every * trigger.times) this.armed.set(fault, count + 1);
       else this.armed.delete(fault);
       if ((count + 1) % trigger.every !== 0) continue;
+      this.triggeredCount++;
       // Without a delay, this still precedes the end of the server's turn, in which its packets leave.
       this.zoo.simulation.schedule(trigger.delayMs, () => this.isStopped || this.strike(aimAt(fault, occurrence)));
     }

@@ -70,7 +70,7 @@ export class StateChecker {
   check(): void {
     for (const { id, peer } of this.zoo.members) {
       if (peer) this.checkConfiguration(id, peer.membership.committed);
-      if (peer?.currentVote?.state !== 'leading') this.tallies.delete(id);
+      if (peer?.state !== 'leading' || peer.stepDown.hasStoppedLeading) this.tallies.delete(id);
     }
     this.checkCommits();
     for (const [leader, tally] of this.tallies) for (const [id, acked] of tally) this.checkAck(leader, id, acked);
