@@ -208,8 +208,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   private reopenSession(cnxn: ServerCnxn, session: Session, timeoutMs: number): void {
     this.stats.sessionsResumed++;
     // Once this server owns the session again, a late write from the old connection would overtake the client's later ones.
-    this.cnxns.closeSession(session.id);
-    this.throttler.onSessionResumed(session, cnxn);
+    this.moveSession(session, cnxn);
     this.chain.resume(session, timeoutMs, (isOpen) => {
       if (cnxn.isClosed) return;
       if (isOpen) {
@@ -217,6 +216,15 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
         cnxn.finishSessionInit(session);
       } else cnxn.sendSessionExpired();
     });
+  }
+
+  /**
+   * Closes the session's connection, and discards those of its requests that still wait in the throttler.
+   * @param to the connection that takes over; null if it is on another server
+   */
+  moveSession(session: Session, to: ServerCnxn | null): void {
+    this.cnxns.closeSession(session.id);
+    this.throttler.onSessionMoved(session, to);
   }
 
   /** Restarts the session's timeout. Any traffic from the client counts as a heartbeat. */

@@ -50,8 +50,8 @@ export class RequestThrottler {
   private timer: Timer | null = null;
   /** Connections that have had a request dropped. */
   private readonly invalid = new WeakSet<Requester>();
-  /** The connection on which each session was last resumed. */
-  private readonly latestRequesters = new WeakMap<Request['session'], Requester>();
+  /** The connection on which each session was last resumed; null if that is on another server. */
+  private readonly latestRequesters = new WeakMap<Request['session'], Requester | null>();
 
   constructor(dependencies: ThrottlerDependencies, settings: ThrottleSettings) {
     this.dependencies = dependencies;
@@ -73,7 +73,7 @@ export class RequestThrottler {
   }
 
   /** Whatever the settings, the requests of the session's earlier connections are stale from now on. */
-  onSessionResumed(session: Request['session'], requester: Requester): void {
+  onSessionMoved(session: Request['session'], requester: Requester | null): void {
     this.latestRequesters.set(session, requester);
   }
 
@@ -132,7 +132,7 @@ export class RequestThrottler {
     // deleted.
     const endsSession = operation.kind === 'write' && operation.session === 'ends';
     if (requester === null || endsSession) return false;
-    if ((this.latestRequesters.get(session) ?? requester) !== requester) return true;
+    if (this.latestRequesters.has(session) && this.latestRequesters.get(session) !== requester) return true;
     if (!requestThrottleDropStale) return false;
     if (requestStaleConnectionCheck && requester.isClosed) return true;
     return requestStaleLatencyCheck && this.dependencies.clock.monotonicMs() - receivedMs > session.timeoutMs;

@@ -23,6 +23,8 @@ export interface QuorumOptions {
    * none.
    */
   readonly askOracle?: (() => boolean) | null;
+  /** Recognizes the server that the oracle speaks for. */
+  readonly isSelf?: (id: ServerId) => boolean;
 }
 
 /**
@@ -72,7 +74,7 @@ export function readQuorum(entries: Iterable<ConfigEntry>, options: QuorumOption
     else if (kind === 'group') groups.set(id, readGroup(entry));
     else weights.set(id, readWeight(entry));
   }
-  if (options.askOracle) return new QuorumOracleMaj(servers.values(), version, options.askOracle);
+  if (options.askOracle) return new QuorumOracleMaj(servers.values(), version, options.askOracle, options.isSelf);
   if (groups.size + weights.size === 0) return new QuorumMaj(servers.values(), version);
 
   // A weight that was left behind when its server was removed or became an observer affects no quorum.

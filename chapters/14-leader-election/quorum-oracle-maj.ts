@@ -15,12 +15,22 @@ const MAX_VOTERS = 2;
 /** @apache server.quorum.flexible.QuorumOracleMaj */
 export class QuorumOracleMaj extends QuorumMaj {
   private readonly askOracle: () => boolean;
+  private readonly isSelf: (id: ServerId) => boolean;
   private needsOracle = true;
 
-  /** @param askOracle returns whether this server may continue alone; the result is never cached */
-  constructor(servers: Iterable<QuorumServer>, version: bigint, askOracle: () => boolean) {
+  /**
+   * @param askOracle returns whether this server may continue alone; the result is never cached
+   * @param isSelf recognizes this server. Default: any voter may be this one
+   */
+  constructor(
+    servers: Iterable<QuorumServer>,
+    version: bigint,
+    askOracle: () => boolean,
+    isSelf = (_: ServerId): boolean => true,
+  ) {
     super(servers, version);
     this.askOracle = askOracle;
+    this.isSelf = isSelf;
   }
 
   /** Called by the leader. While the other server follows, the oracle is not needed. */
@@ -38,8 +48,8 @@ export class QuorumOracleMaj extends QuorumMaj {
 
   override containsQuorum(ids: ReadonlySet<ServerId>): boolean {
     if (super.containsQuorum(ids)) return true;
-    // The oracle stands in for one voter. Without the other, a write would commit before it is on any disk.
-    const hasVoter = [...ids].some((id) => this.votingMembers.has(id));
-    return hasVoter && this.votingMembers.size <= MAX_VOTERS && this.needsOracle && this.askOracle();
+    // The oracle stands in only for the other voter. This one may continue alone, so it must have every committed write.
+    const hasSelf = [...ids].some((id) => this.votingMembers.has(id) && this.isSelf(id));
+    return hasSelf && this.votingMembers.size <= MAX_VOTERS && this.needsOracle && this.askOracle();
   }
 }

@@ -22,7 +22,7 @@ const NO_CANDIDATE: Candidate = {
 };
 
 export class Electorate {
-  private readonly id: ServerId;
+  readonly id: ServerId;
   private readonly membership: ElectingPeer['membership'];
 
   constructor(id: ServerId, membership: ElectingPeer['membership']) {

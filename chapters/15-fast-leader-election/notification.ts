@@ -27,7 +27,7 @@ export interface Notification {
   readonly vote: Vote;
   /** The text of the sender's configuration; null in formats without one. */
   readonly config: string | null;
-  /** The text of the proposed configuration, if only that one makes the candidate a voter. */
+  /** The text of the proposed configuration, if the candidate has a vote only in that one. */
   readonly proposedConfig?: string | undefined;
 }
 

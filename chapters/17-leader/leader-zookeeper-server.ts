@@ -64,6 +64,7 @@ export class LeaderZooKeeperServer {
   readonly backlog: ProposalBacklog;
   lastProposedZxid = NO_ZXID;
   private lastCommittedZxid = NO_ZXID;
+  private isOutOfZxids = false;
   private readonly dependencies: LeaderZooKeeperServerDependencies;
   /** Passes writes to the prep processor, which calls `propose`, and tracks all sessions. */
   private readonly chain: PrimaryChain;
@@ -135,7 +136,8 @@ export class LeaderZooKeeperServer {
     const proposal = { zxid: txn.header.zxid, bytes: encodeTransaction(txn), request };
     this.stats.onProposal(proposal);
     this.backlog.onProposal(request, proposal.bytes.length);
-    if (this.proposals.propose(proposal)) this.lastProposedZxid = proposal.zxid;
+    this.isOutOfZxids = !this.proposals.propose(proposal);
+    if (!this.isOutOfZxids) this.lastProposedZxid = proposal.zxid;
     else this.dependencies.leadership.stepDown(`epoch ${this.dependencies.epoch} has run out of zxids`);
   }
 
@@ -173,6 +175,8 @@ export class LeaderZooKeeperServer {
   }
 
   private startReadBarrier(callback: () => void): void {
+    // A write that got no zxid never commits, and nothing may overtake it.
+    if (this.isOutOfZxids) return;
     const barrierZxid = this.lastProposedZxid;
     this.proposals.readBarrier(() => {
       invariant('sync-is-answered-after-all-earlier-commits', this.lastCommittedZxid >= barrierZxid);
@@ -218,8 +222,10 @@ export class LeaderZooKeeperServer {
     { sessionId, timeoutMs }: RevalidatePacket,
     reply: (result: Buffer) => void,
   ): void {
+    // If the session is closing, its close is ahead of the reply from here on. Otherwise it cannot expire while it waits.
+    const session = this.chain.findSession(sessionId);
+    if (session) this.chain.touch(session);
     this.runInOrder(() => {
-      const session = this.chain.findSession(sessionId);
       const isOpen = session !== undefined && !session.isClosing;
       if (isOpen) this.chain.onSessionMoved(session, timeoutMs, learnerId);
       const answer = (): void => reply(encodeRevalidateResult({ sessionId, isOpen }));

@@ -10,7 +10,7 @@ export class LeadershipEndedError extends Error {
 }
 
 export class Leadership {
-  /** The committed configuration at the time of the election. */
+  /** The configuration that gave this server the addresses on which it listens. */
   readonly initialConfiguration: QuorumVerifier;
   hasEnded = false;
   private readonly member: EnsembleMember;
@@ -18,7 +18,8 @@ export class Leadership {
 
   constructor(member: EnsembleMember) {
     this.member = member;
-    this.initialConfiguration = member.membership.committed;
+    const { committed, latest } = member.membership;
+    this.initialConfiguration = committed.allMembers.has(member.id) ? committed : latest;
     // A failure may be reported while nothing awaits it.
     this.ended.catch(() => {});
   }

@@ -228,7 +228,9 @@ describe('in the broadcast phase', () => {
   beforeEach(async () => {
     learner = await ScriptedLearner.join();
     learner.request(OpCode.createSession, TIMEOUT_MS);
-    expect((await learner.nextCommit()).body).toEqual({ type: OpCode.createSession, record: { timeOut: TIMEOUT_MS } });
+    const { header, body } = await learner.nextCommit();
+    expect(body).toEqual({ type: OpCode.createSession, record: { timeOut: TIMEOUT_MS } });
+    learner.send(PacketType.ack, header.zxid);
   });
 
   test('a forwarded write is proposed and committed, even if it fails', async () => {

@@ -1,5 +1,6 @@
 /** The interfaces through which `Follower` and `Observer` plug into the code that all learners share. */
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
+import type { SessionId } from '#06-network-protocol/ids.js';
 import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { MasterAddress, Upstream } from '#18-follower/leader-connector.js';
@@ -25,6 +26,8 @@ export interface LearnerContext {
   readonly upstream: Upstream;
   readonly chain: LearnerRequestChain;
   readonly log: Pick<MemberLog, 'add'>;
+  /** Disconnects a client of this server that has reconnected to another one. */
+  readonly onSessionMoved: (id: SessionId) => void;
 }
 
 /** A follower or an observer in the broadcast phase. */

@@ -5,7 +5,7 @@
  * @apache server.quorum.LearnerZooKeeperServer, server.quorum.FollowerZooKeeperServer
  */
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
+import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import { peekTxnTimeMs } from '#06-network-protocol/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { Upstream } from '#18-follower/leader-connector.js';
@@ -59,7 +59,8 @@ export class LearnerZooKeeperServer {
       },
       onFailure,
     });
-    this.role = behavior.createRole({ member, upstream, chain, log: this.log });
+    const onSessionMoved = (id: SessionId): void => this.zkServer.moveSession(chain.findSession(id), null);
+    this.role = behavior.createRole({ member, upstream, chain, log: this.log, onSessionMoved });
   }
 
   start(): void {

@@ -69,7 +69,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
     const { member, upstream } = context;
     this.context = context;
     this.member = member;
-    this.routes = new SessionRoutes(member.cnxns);
+    this.routes = new SessionRoutes(context.onSessionMoved);
     this.observers = new LearnerRegistry(this, {
       acceptsFollowers: false,
       onDisconnect: () => {},
@@ -174,7 +174,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
     switch (packet.type) {
       case PacketType.request:
       case PacketType.revalidate:
-        this.routes.check(packet, observer);
+        this.routes.check(packet, observer.id);
         this.trackPendingReply(packet, observer);
         upstream.channel.send(encodePacket(packet));
         return;

@@ -91,7 +91,13 @@ export interface ConfigDependencies {
 /** @throws {ConfigError | DiskError} with a one-line message that says what is wrong, where, and how to fix it */
 export function readConfiguration(sources: ConfigSources, deps: ConfigDependencies): Configuration {
   const entries = readConfigEntries(sources);
-  const { parsed, peer, options, configFile, list, isMember } = readMembership(sources, entries, deps);
+  // `myid` is checked against the server list, so it is read later. No quorum is counted before that.
+  const { parsed, peer, options, configFile, list, isMember } = readMembership(
+    sources,
+    entries,
+    deps,
+    (id) => id === myId,
+  );
 
   const clientTlsSettings = readTlsConfig(CLIENT_TLS_SETTINGS, entries, deps.absolutePath);
   const quorumTlsSettings = readTlsConfig(QUORUM_TLS_SETTINGS, entries, deps.absolutePath);
@@ -154,7 +160,7 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
     requireKeyStores(QUORUM_TLS_SETTINGS, quorumTls, tlsEntry?.label ?? 'sslQuorum');
   }
   const dataDir = deps.absolutePath(requireDataDir(entries));
-  const myId = readMyId(deps.disk, dataDir, list.quorum, list.name);
+  const myId: ServerId = readMyId(deps.disk, dataDir, list.quorum, list.name);
   const { config, warnings } = readServer(list.quorum.allMembers.get(myId));
   if (config.extendedTypesEnabled && myId > MAX_ID_WITH_EXTENDED_TYPES) {
     throw new ConfigError(
@@ -211,12 +217,18 @@ interface ParsedMembership {
   readonly isMember: boolean;
 }
 
-function readMembership(sources: ConfigSources, entries: ConfigEntries, deps: ConfigDependencies): ParsedMembership {
+function readMembership(
+  sources: ConfigSources,
+  entries: ConfigEntries,
+  deps: ConfigDependencies,
+  isSelf = (_: ServerId): boolean => true,
+): ParsedMembership {
   const parsed = readSettings(PEER_SETTINGS, entries);
   const peer = peerConfig(parsed.values);
   const options: QuorumOptions = {
     multiAddressEnabled: peer.multiAddressEnabled,
     askOracle: peer.oraclePath === '' ? null : () => readOracle(peer.oraclePath, deps),
+    isSelf,
   };
   const configFile = sources.file === undefined ? null : deps.absolutePath(sources.file.name);
   const list = readServerList(entries, parsed, { ...deps, options, configFile });

@@ -77,8 +77,10 @@ export class ElectionExtensions<A extends Attempt> {
   }
 
   configOfCandidate({ state, leader }: Vote): string | undefined {
-    const { peer, electorate } = this.election;
-    return state === 'looking' && electorate.isJoining(leader) ? peer.membership.proposed?.toText() : undefined;
+    const { committed, proposed } = this.election.peer.membership;
+    const isNewCandidate =
+      state === 'looking' && committed.weightOf(leader) === 0 && (proposed?.weightOf(leader) ?? 0) > 0;
+    return isNewCandidate ? proposed?.toText() : undefined;
   }
 
   /** @returns whether the voting rule applies to the notification */

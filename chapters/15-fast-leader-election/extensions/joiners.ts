@@ -32,15 +32,16 @@ export class Joiners {
   }
 
   /**
-   * Whether another voter supports a candidate that this server does not know, and that is more up to date than this
-   * server. A joiner's own word is not enough: if no voter has the proposal, it was not committed and is not needed.
+   * Whether another voter supports a candidate that has no vote as far as this server knows, and is more up to date.
+   * A joiner's own word is not enough: if no voter has the proposal, it was not committed and is not needed.
    */
   mustLearnOf(sender: ServerId, { vote, config }: Notification, candidacy: Candidate): boolean {
-    const [committed] = this.electorate.verifiers;
+    const { verifiers } = this.electorate;
+    const [committed] = verifiers;
     const isSameBase = committed.votingMembers.has(sender) && configVersionOf(config ?? '') === committed.version;
     const isAhead =
       vote.peerEpoch === candidacy.peerEpoch ? vote.zxid > candidacy.zxid : vote.peerEpoch > candidacy.peerEpoch;
-    return isSameBase && isAhead && !this.electorate.isVoter(vote.leader);
+    return isSameBase && isAhead && verifiers.every((verifier) => verifier.weightOf(vote.leader) === 0);
   }
 
   /**

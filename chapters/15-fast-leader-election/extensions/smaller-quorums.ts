@@ -25,6 +25,8 @@ function leaderOfCommittedConfig(electorate: Electorate, round: ElectionRound, v
   const [committed, proposed] = electorate.verifiers;
   if (proposed === undefined) return null;
   const followers = [...round.outOfElection].filter(([, peerVote]) => sameVote(peerVote, vote)).map(([id]) => id);
+  // The leader may have been elected with this server's vote, and be waiting for it.
+  if (round.vote.leader === vote.leader) followers.push(electorate.id);
   if (!committed.containsQuorum(new Set(followers)) || !round.checkLeader(round.outOfElection, vote)) return null;
   round.electionEpoch = vote.electionEpoch;
   return vote;

@@ -68,14 +68,11 @@ export class LeaderHealth {
       this.server.proposals.processAck(id, NO_ZXID);
     }
     const blockedReason = this.ackQuorumCheck.check(syncedIds, this.followerIds);
-    if (this.isSoleVoterAtNewAddress()) this.leadership.stepDown('its quorum address has changed');
+    if (this.hasNewAddress()) this.leadership.stepDown('its quorum address has changed');
     else if (blockedReason !== null) this.leadership.stepDown(blockedReason);
   }
 
-  /**
-   * The oracle stands in for the other voter only while that one does not follow. Otherwise its ACK alone could commit
-   * a proposal that this server, which the oracle lets continue alone, has not logged.
-   */
+  /** The oracle is consulted only while the other voter does not follow. Observers do not count. */
   private updateOracle(followerIds: ReadonlySet<ServerId>): void {
     const { committed } = this.member.membership;
     if (committed instanceof QuorumOracleMaj)
@@ -91,11 +88,12 @@ export class LeaderHealth {
     return new Set(this.learners.synced.flatMap(({ id, isFollower }) => (isFollower ? id : [])));
   }
 
-  /** The only voter never loses its quorum, so nothing else would make it listen on an address that a reconfig has given it. */
-  private isSoleVoterAtNewAddress(): boolean {
+  /** A leader that is a quorum by itself never loses it, so nothing else would make it listen on a new address. */
+  private hasNewAddress(): boolean {
     const { id, membership } = this.member;
     const { committed } = membership;
-    const isSoleVoter = committed.votingMembers.size === 1 && committed.votingMembers.has(id);
-    return isSoleVoter && !hasSameQuorumAddresses(id, this.leadership.initialConfiguration, committed);
+    return (
+      committed.votingMembers.has(id) && !hasSameQuorumAddresses(id, this.leadership.initialConfiguration, committed)
+    );
   }
 }

@@ -11,6 +11,7 @@ import { formatQuorumServer } from '#14-leader-election/quorum-server.js';
 import { replaceFile } from '#runtime/atomic-file.js';
 
 export const ZOO_CFG = '/conf/zoo.cfg';
+const ORACLE_FILE = '/conf/oracle';
 
 /**
  * @param initial the configuration for the first start; its static settings apply to every start
@@ -22,11 +23,12 @@ export function loadConfigurationFromDisk(disk: Disk, initial: PeerConfiguration
   rejoinAsObserver(disk, file.text, initial);
   const loaded = readConfiguration({ file }, { disk, absolutePath: (path) => path });
   if (loaded.kind !== 'peer') throw new Error('a simulated member cannot run in standalone mode');
-  const { quorum, lastSeenQuorum, membershipSource, configFile, server } = loaded;
+  const { quorum, quorumOptions, lastSeenQuorum, membershipSource, configFile, server } = loaded;
   const { clientPort, clientPortAddress } = server;
   return {
     ...initial,
     quorum,
+    quorumOptions,
     lastSeenQuorum,
     membershipSource,
     configFile,
@@ -35,7 +37,7 @@ export function loadConfigurationFromDisk(disk: Disk, initial: PeerConfiguration
 }
 
 /** Writes zoo.cfg last, so that its presence implies that the other files exist. */
-export function writeInitialConfig(disk: Disk, { myId, quorum, server, peer }: PeerConfiguration): void {
+export function writeInitialConfig(disk: Disk, { myId, quorum, quorumOptions, server, peer }: PeerConfiguration): void {
   const [version, ...servers] = quorum.toText().split('\n').reverse() as [string, ...string[]];
   const dynamic = `${ZOO_CFG}.dynamic.${hex(BigInt(`0x${version.replace('version=', '')}`))}`;
   const lines = [
@@ -45,11 +47,13 @@ export function writeInitialConfig(disk: Disk, { myId, quorum, server, peer }: P
     `syncLimit=${peer.syncLimitTicks}`,
     `standaloneEnabled=${peer.standaloneEnabled}`,
     'reconfigEnabled=true',
+    ...(quorumOptions.askOracle ? [`oraclePath=${ORACLE_FILE}`] : []),
     `dynamicConfigFile=${dynamic}`,
   ];
   for (const directory of [server.dataDir, '/conf']) disk.makeDirectories(directory);
   disk.syncDirectory('/');
   replaceFile(disk, `${server.dataDir}/myid`, Buffer.from(`${myId}`));
+  if (quorumOptions.askOracle?.()) replaceFile(disk, ORACLE_FILE, Buffer.from('1'));
   replaceFile(disk, dynamic, Buffer.from(servers.reverse().join('\n')));
   replaceFile(disk, ZOO_CFG, Buffer.from(lines.join('\n')));
 }

@@ -30,9 +30,9 @@ test('a run that violates an invariant is shrunk and drawn as a diagram', async 
     durationMs: 10_000,
   } as const;
   const failed = await runEnsemblePlan(plan, defect?.roles);
-  expect(failed.violation?.invariant).toBe('nothing-committed-is-lost');
+  expect(failed.violation?.invariant).toBe('a-quorum-of-disks-holds-every-commit');
   const smallest = await shrinkEnsemblePlan(failed, defect?.roles);
-  expect(smallest.violation?.invariant).toBe('nothing-committed-is-lost');
+  expect(smallest.violation?.invariant).toBe('a-quorum-of-disks-holds-every-commit');
   expect(smallest.plan).toMatchObject({ participants: 3, clients: 1, network: 'ideal', disks: 'fast' });
   expect(smallest.plan.faults).toHaveLength(1);
   expect(formatPlan(smallest.plan)).toMatch(

@@ -40,26 +40,25 @@ function staleLeaderFaults(server: number): EnsembleFault[] {
 }
 
 const NO_COMMIT_LOST = 'nothing-committed-is-lost';
+const COMMITS_ON_DISK = 'a-quorum-of-disks-holds-every-commit';
+const ACKS_ON_DISK = 'counted-acks-are-on-disk';
 const ONE_LEADER_PER_EPOCH = 'one-leader-per-epoch';
 const TOTAL_ORDER = 'total-order';
 const AGREEMENT = 'agreement';
 const REPLICAS_CONVERGE = 'replicas-converge';
-const NO_ACKED_WRITE_LOST = 'no-acknowledged-write-is-lost';
-const READ_COMMITTED = 'reads-return-committed-data';
 const FRESH_READ_AFTER_SYNC = 'reads-after-sync-are-up-to-date';
 const ENSEMBLE_RECOVERS = 'ensemble-recovers';
-const NO_UNEXPECTED_STOP = 'only-disk-errors-stop-a-server';
 
 export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   {
     assumption: 'A proposal can be acknowledged before its fsync completes.',
-    caughtBy: [NO_COMMIT_LOST, NO_UNEXPECTED_STOP],
+    caughtBy: [ACKS_ON_DISK, COMMITS_ON_DISK],
     plan: { faults: ['power loss'] },
     roles: defectiveRoles({ overrides: (member) => ackBeforeFsync(member, (isServing) => isServing) }),
   },
   {
     assumption: 'A proposal that was sent to all followers will reach a quorum, so it can be committed at once.',
-    caughtBy: [NO_COMMIT_LOST],
+    caughtBy: [COMMITS_ON_DISK],
     plan: { faults: ['isolate the leader', 'partition'] },
     roles: defectiveRoles({
       createLeader: ({ database, ...member }) => {
@@ -78,7 +77,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: "A follower can acknowledge NEWLEADER before the leader's history is on its disk.",
-    caughtBy: [NO_COMMIT_LOST, REPLICAS_CONVERGE, NO_UNEXPECTED_STOP],
+    caughtBy: [COMMITS_ON_DISK],
     apache: 'ZOOKEEPER-3911, ZOOKEEPER-4646, ZOOKEEPER-4785',
     plan: {
       participants: 3,
@@ -102,7 +101,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: "A follower can persist currentEpoch before it persists the leader's history.",
-    caughtBy: [NO_COMMIT_LOST],
+    caughtBy: [COMMITS_ON_DISK],
     apache: 'ZOOKEEPER-4643',
     plan: {
       participants: 3,
@@ -143,7 +142,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: 'A transaction in the local log will be committed, so clients may already see it.',
-    caughtBy: [NO_ACKED_WRITE_LOST, READ_COMMITTED, NO_COMMIT_LOST, REPLICAS_CONVERGE],
+    caughtBy: [COMMITS_ON_DISK],
     roles: defectiveRoles({
       overrides: ({ database }) => {
         const results = new Map<Zxid, TxnResult>();
@@ -171,7 +170,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: 'Any two servers form a quorum.',
-    caughtBy: [NO_COMMIT_LOST, ONE_LEADER_PER_EPOCH],
+    caughtBy: [COMMITS_ON_DISK],
     plan: { participants: 5, faults: ['partition', 'isolate the leader'] },
     roles: defectiveRoles({
       overrides: ({ verifier }) => ({ verifier: withOverrides(verifier, { containsQuorum: (ids) => ids.size > 1 }) }),
@@ -202,7 +201,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
         { kind: 'crash', server: 3, atMs: 2995, forMs: 20 },
       ],
     },
-    caughtBy: [NO_COMMIT_LOST, AGREEMENT],
+    caughtBy: [COMMITS_ON_DISK],
     roles: defectiveRoles({
       createLeader: (member) => {
         const leader = new Leader(member);
@@ -226,7 +225,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
         { kind: 'crash', server: 3, atMs: 6000, forMs: 14_000 },
       ],
     },
-    caughtBy: [NO_COMMIT_LOST],
+    caughtBy: [ACKS_ON_DISK, COMMITS_ON_DISK],
     roles: defectiveRoles({
       overrides: ({ database }) => ({
         database: withOverrides(database, { commit: () => database.commit().catch(() => {}) }),

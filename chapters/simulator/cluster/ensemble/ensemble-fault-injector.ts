@@ -200,7 +200,16 @@ export class EnsembleFaultInjector {
     if (lost === undefined) return;
     const remaining = this.zoo.members.filter((member) => !this.lostServers.has(member));
     const ids = new Set(remaining.map(({ id }) => id));
-    const verdicts = remaining.flatMap(({ peer }) => peer?.membership.containsQuorum(ids) ?? []);
+    const peers = remaining.flatMap(({ peer, isStarted }) => (peer && isStarted ? peer : []));
+    const verdicts = peers.map(({ membership: { committed, proposed }, epochs }) => {
+      // A proposal that a later epoch has left behind must not block the ensemble.
+      const isAbandoned = peers.some(
+        (other) => other.epochs.current > epochs.current && committed.weightOf(other.id) > 0,
+      );
+      return (
+        this.zoo.isQuorum(committed, ids) && (proposed === null || isAbandoned || this.zoo.isQuorum(proposed, ids))
+      );
+    });
     if (remaining.length === 0 || verdicts.includes(false)) {
       this.lostServers.delete(lost);
       this.start(lost);

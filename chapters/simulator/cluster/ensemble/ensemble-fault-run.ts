@@ -90,7 +90,7 @@ export class EnsembleFaultRun {
     const roles = instrumentRoles(this.withLeaderHook(createRoles), (event) => this.record(event));
     const zoo = new SimulatedEnsemble({ ...ensembleOptionsOf(plan), roles });
     this.zoo = zoo;
-    this.nemesis = plan.reconfig ? new ReconfigNemesis(zoo) : null;
+    this.nemesis = plan.reconfig ? new ReconfigNemesis(zoo, plan.features) : null;
     this.stateChecker = checksState ? new StateChecker(zoo, this.checker) : null;
     this.transcript = new Transcript(zoo.simulation, CLIENT_PORT, (entry) => {
       this.stateChecker?.onPacket(entry);

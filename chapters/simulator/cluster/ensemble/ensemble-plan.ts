@@ -22,6 +22,7 @@ export const FEATURES = [
   'an oracle',
   'weights',
   'new servers',
+  'changing ports',
   'a single voter allowed',
   'read-only mode',
   'local sessions',

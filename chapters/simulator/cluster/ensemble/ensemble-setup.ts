@@ -29,6 +29,7 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
   const { seed, participants, observers, reconfig } = plan;
   const has = (feature: Feature): boolean => plan.features.includes(feature);
   const random = new SeededRandom(seed).fork('setup');
+  const voters = Array.from({ length: participants }, (_, index) => index + 1);
   const newServers = serverCountOf(plan) - participants - observers;
   return {
     seed,
@@ -36,7 +37,7 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
     observers,
     newServers,
     // A new server would have to be in a group, and an oracle ignores weights.
-    lines: has('weights') && newServers === 0 && !has('an oracle') ? randomWeights(random, participants) : [],
+    lines: has('weights') && newServers === 0 && !has('an oracle') ? randomWeights(random, voters) : [],
     ...(has('an oracle') && { oraclePick: 1 + random.integer(participants) }),
     network: {
       ...NETWORKS[plan.network],
@@ -61,13 +62,12 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
 }
 
 /** Up to three groups. The first voter has a weight, so that a quorum exists. */
-function randomWeights(random: SeededRandom, participants: number): string[] {
-  const ids = Array.from({ length: participants }, (_, index) => index + 1);
-  const groupCount = Math.min(participants, random.pick([1, 1, 2, 3]));
-  const groups = ids.slice(0, groupCount).map((group) => {
-    return `group.${group}=${ids.filter((id) => id % groupCount === group % groupCount).join(':')}`;
+export function randomWeights(random: SeededRandom, ids: readonly (number | bigint)[]): string[] {
+  const groupCount = Math.min(ids.length, random.pick([1, 1, 2, 3]));
+  const groups = Array.from({ length: groupCount }, (_, group) => {
+    return `group.${group + 1}=${ids.filter((_, index) => index % groupCount === group).join(':')}`;
   });
-  return [...groups, ...ids.map((id) => `weight.${id}=${random.pick(id === 1 ? [1, 2] : [0, 1, 1, 2, 3])}`)];
+  return [...groups, ...ids.map((id, index) => `weight.${id}=${random.pick(index === 0 ? [1, 2] : [0, 1, 1, 2, 3])}`)];
 }
 
 /** The second client only reads. */

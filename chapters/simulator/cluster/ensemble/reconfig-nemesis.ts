@@ -2,14 +2,17 @@
  * A client that keeps reconfiguring an ensemble: it adds, promotes, demotes and removes servers, including the leader. Once
  * stopped, it restores the original membership.
  */
-import type { Random } from '#00-introduction/world.js';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { formatQuorumServer, type PeerRole, type QuorumServer } from '#14-leader-election/quorum-server.js';
+import type { Feature } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { randomWeights } from '#simulator/cluster/ensemble/ensemble-setup.js';
 import {
   ConnectError,
+  QUORUM_PORT,
   type SimulatedEnsemble,
   type ZooKeeper,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 type Reconfiguration = Parameters<ZooKeeper['reconfigure']>[0];
 
@@ -20,12 +23,14 @@ export class ReconfigNemesis {
   /** The number of successful reconfigurations. */
   reconfigCount = 0;
   private readonly zoo: SimulatedEnsemble;
-  private readonly random: Random;
+  private readonly random: SeededRandom;
+  private readonly features: readonly Feature[];
   private isStopped = false;
   /** Restored one at a time, because a new configuration needs a quorum of servers that are already synchronized. */
   private readonly toRestore: QuorumServer[];
 
-  constructor(zoo: SimulatedEnsemble) {
+  constructor(zoo: SimulatedEnsemble, features: readonly Feature[] = []) {
+    this.features = features;
     this.zoo = zoo;
     this.random = zoo.simulation.random.fork(ReconfigNemesis.machine);
     this.toRestore = [...zoo.verifier.allMembers.values()];
@@ -77,15 +82,26 @@ export class ReconfigNemesis {
 
   private randomChange(): Reconfiguration {
     const servers = this.zoo.members.flatMap(({ id, configuration }) => configuration.quorum.allMembers.get(id) ?? []);
-    const target = servers[this.random.integer(servers.length)] as QuorumServer;
-    switch (this.random.integer(4)) {
-      case 0:
-        return { leaving: [String(target.id)] };
-      case 1:
-        return { members: servers.filter(() => this.random.integer(3) > 0).map((server) => formatServerLine(server)) };
-      default:
-        return { joining: [formatServerLine(target, this.random.integer(3) === 0 ? 'observer' : 'participant')] };
+    const { random, features } = this;
+    const target = random.pick(servers);
+    const kind = random.integer(4);
+    // Groups and weights can be changed only with the full list of members.
+    if (kind === 1 || features.includes('weights')) {
+      const members = servers.filter(() => random.integer(3) > 0);
+      const voters = members.filter(({ role }) => role === 'participant').map(({ id }) => id);
+      const weights =
+        features.includes('weights') && !features.includes('an oracle') ? randomWeights(random, voters) : [];
+      return { members: [...members.map((server) => this.withAnyPort(formatServerLine(server))), ...weights] };
     }
+    if (kind === 0) return { leaving: [String(target.id)] };
+    return {
+      joining: [this.withAnyPort(formatServerLine(target, random.integer(3) === 0 ? 'observer' : 'participant'))],
+    };
+  }
+
+  private withAnyPort(line: string): string {
+    const changes = this.features.includes('changing ports') && this.random.withProbability(1 / 3);
+    return changes ? line.replace(`:${QUORUM_PORT}:`, `:${QUORUM_PORT + 1}:`) : line;
   }
 
   private pause(): Promise<void> {

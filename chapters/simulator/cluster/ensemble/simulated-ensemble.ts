@@ -23,6 +23,7 @@ import { type ConnectOptions, connect } from '#10-client-cnxn/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
+import { hasMajority } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
@@ -75,6 +76,7 @@ export class SimulatedEnsemble {
   readonly members: readonly SimulatedMember[];
   /** All votes, machine events and log lines. */
   readonly transcript: ElectionTranscript;
+  private readonly oraclePick: ServerId | undefined;
 
   constructor(options: SimulatedEnsembleOptions) {
     const { seed, participants = 3, observers = 0, lines = [], server, peer, network, roles } = options;
@@ -82,6 +84,7 @@ export class SimulatedEnsemble {
     Object.assign(this.simulation.network.conditions, network);
     this.transcript = new ElectionTranscript(this.simulation, { electionPort: ELECTION_PORT, withLogs: true });
     const { newServers = 0, oraclePick } = options;
+    this.oraclePick = oraclePick === undefined ? undefined : serverId(BigInt(oraclePick));
     const listed = participants + observers;
     const serverLines = Array.from({ length: listed + newServers }, (_, index) => {
       const role = index < participants || index >= listed ? 'participant' : 'observer';
@@ -101,8 +104,12 @@ export class SimulatedEnsemble {
     };
     this.members = serverLines.map((line, index) => {
       const myId = serverId(BigInt(index + 1));
-      const quorumOptions = oraclePick === undefined ? {} : { askOracle: () => oraclePick === index + 1 };
-      const quorum = parseQuorum(`${text}\n${line}`, CONFIGURATION_NAME, quorumOptions);
+      const quorumOptions =
+        oraclePick === undefined
+          ? {}
+          : { askOracle: () => oraclePick === index + 1, isSelf: (id: ServerId) => id === myId };
+      const isUsual = index < listed && oraclePick === undefined;
+      const quorum = isUsual ? this.verifier : parseQuorum(`${text}\n${line}`, CONFIGURATION_NAME, quorumOptions);
       return new SimulatedMember(this.simulation, { ...this.configuration, myId, quorum, quorumOptions }, roles);
     });
   }
@@ -137,6 +144,16 @@ export class SimulatedEnsemble {
   }
 
   // ------------------------------------------------------------------------------------------ leadership
+
+  /** Whether every decision involves one of these servers, and they can decide alone. Of two, an oracle's pick can. */
+  isQuorum(configuration: QuorumVerifier, ids: ReadonlySet<ServerId>): boolean {
+    const { oraclePick } = this;
+    if (oraclePick === undefined) return configuration.containsQuorum(ids);
+    const { votingMembers } = configuration;
+    return votingMembers.size <= 2 && votingMembers.has(oraclePick)
+      ? ids.has(oraclePick)
+      : hasMajority(ids, votingMembers);
+  }
 
   /** The members in the LEADING state. There are several only until a deposed leader notices. */
   get leaders(): readonly SimulatedMember[] {
@@ -186,6 +203,8 @@ export class SimulatedMember {
   readonly machine: SimulatedMachine;
   /** The events of all its processes, oldest first. */
   readonly events: TimedPeerEvent[] = [];
+  /** Whether the current process has loaded its data. */
+  isStarted = false;
   /** What its first process starts with. */
   readonly configuration: PeerConfiguration;
   private readonly simulation: Simulation;
@@ -242,6 +261,7 @@ export class SimulatedMember {
     });
     this.process = peer;
     this.stopReason = null;
+    this.isStarted = false;
     const onExit = (error: Error): void => {
       if (this.process !== peer) return;
       this.process = null;
@@ -254,6 +274,7 @@ export class SimulatedMember {
         onExit(error);
         throw error;
       });
+    this.isStarted = this.process === peer;
   }
 
   /** With reconfiguration enabled, the configuration comes from the disk. */

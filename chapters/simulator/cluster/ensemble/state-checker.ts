@@ -29,8 +29,6 @@ export class StateChecker {
   private readonly zoo: SimulatedEnsemble;
   private readonly checker: ZabChecker;
   private readonly disks: ReadonlyMap<ServerId, DurableState>;
-  /** The server that an oracle lets continue alone, whose disk must therefore hold everything. */
-  private readonly oraclePick: ServerId | undefined;
   /** The tally of ACKs of each server that leads. */
   private readonly tallies = new Map<ServerId, ReadonlyMap<ServerId, Zxid>>();
   /** The session of each client connection, if it was open when the client asked for it. */
@@ -43,7 +41,6 @@ export class StateChecker {
     this.checker = checker;
     this.configurations = [zoo.verifier];
     this.disks = new Map(zoo.members.map((member) => [member.id, new DurableState(member, checker)]));
-    this.oraclePick = zoo.members.find(({ configuration }) => configuration.quorumOptions.askOracle?.())?.id;
     const diskByMachine = new Map(zoo.members.map(({ id, machine }) => [machine.name, this.disks.get(id)]));
     zoo.simulation.onEvent((event) => {
       if (event.kind !== 'sync' && event.kind !== 'crash' && event.kind !== 'restart') return;
@@ -58,7 +55,7 @@ export class StateChecker {
     const isStatic = this.configurations.length === 1 && !this.zoo.configuration.peer.reconfigEnabled;
     const isDurable = members.every(({ id, peer }) => peer?.database.lastAppendedZxid === this.disks.get(id)?.lastZxid);
     // A server that is a quorum by itself would start a new history.
-    const hasSoleQuorum = members.some(({ id }) => verifier.containsQuorum(new Set([id])));
+    const hasSoleQuorum = members.some(({ id }) => this.zoo.isQuorum(verifier, new Set([id])));
     return isStatic && isDurable && verifier.failuresTolerated > 0 && !hasSoleQuorum;
   }
 
@@ -103,8 +100,7 @@ export class StateChecker {
     if (lastZxid === this.checkedZxid) return;
     this.checkedZxid = lastZxid;
     const holders = this.serversWhere((disk) => disk.holds(lastZxid));
-    if (this.oraclePick === undefined ? this.latestConfiguration.containsQuorum(holders) : holders.has(this.oraclePick))
-      return;
+    if (this.zoo.isQuorum(this.latestConfiguration, holders)) return;
     const details = `0x${hex(lastZxid)} is committed, but is only on the disks of {${[...holders].join(', ')}}`;
     this.fail('a-quorum-of-disks-holds-every-commit', details);
   }
@@ -132,7 +128,8 @@ export class StateChecker {
     const holders = this.serversWhere((disk) => disk.holdsConfiguration(version));
     // A server with a full disk may skip a version that changes no quorum.
     const isJoint =
-      configuration.equals(previous) || (previous.containsQuorum(holders) && configuration.containsQuorum(holders));
+      configuration.equals(previous) ||
+      (this.zoo.isQuorum(previous, holders) && this.zoo.isQuorum(configuration, holders));
     if (!isJoint)
       this.fail(
         'configurations-are-committed-jointly',

@@ -63,8 +63,9 @@ export function createSwarmPlan(seed: number, reconfig?: boolean): EnsemblePlan 
 }
 
 function probabilityOf(feature: Feature, { participants, reconfig }: EnsemblePlan): number {
-  if (feature === 'an oracle') return participants === 2 && !reconfig ? 2 / 3 : 0;
-  if (feature === 'new servers' || feature === 'a single voter allowed') return reconfig ? 1 / 2 : 0;
+  if (feature === 'an oracle') return participants === 2 ? 2 / 3 : 0;
+  if (feature === 'new servers' || feature === 'changing ports' || feature === 'a single voter allowed')
+    return reconfig ? 1 / 2 : 0;
   return feature === 'short sessions' || feature === 'long distances' ? 1 / 3 : 1 / 6;
 }
 
