@@ -34,7 +34,7 @@ export interface ElectingPeer {
    * @param config the configuration text
    */
   processNewerConfig?(config: string): void;
-  /** Like `processNewerConfig`, for a proposed configuration that this server needs in order to vote for a joining server. */
+  /** Like `processNewerConfig`, for a proposed configuration that makes this server or another candidate a voter. */
   processProposedConfig?(config: string): void;
   /** True if the server stepped down voluntarily and must be reelected, so every voter has to receive its vote. */
   readonly seeksReelection?: boolean;

@@ -69,7 +69,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
    *     canSkipFinalizeWait   is true if the last leader has crashed, and all other voters agree
    *     onReply               lets a new leader give up early if a server that elected it is looking again
    *     tryNewRound           lets a server that is being added to the ensemble run for leader
-   *     configOfCandidate     tells the voters about such a server, if they have missed the change that adds it
+   *     proposedConfigFor     tells such a server and the voters about the change that adds it, in case they missed it
    *     acceptLeader          joins a leader that the oracle chose, or whose quorum lacks only the servers of a
    *                           membership change that this server logged but that was never committed
    */
@@ -266,7 +266,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const config = this.peer.membership.committed.toText();
     this.connections.send(
       to,
-      encodeNotification({ vote, config, proposedConfig: this.extensions.configOfCandidate(vote) }),
+      encodeNotification({ vote, config, proposedConfig: this.extensions.proposedConfigFor(to, vote) }),
     );
   }
 

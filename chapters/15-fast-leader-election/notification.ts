@@ -11,7 +11,7 @@
  *     36      int   message version             read only if more data follows
  *     40      int   configuration length        since version 2
  *     44      …     sender's configuration text
- *      …      …     proposed configuration      Zoowalk only, in a vote for a joining server; Apache ignores it
+ *      …      …     proposed configuration      Zoowalk only, for or about a joining server; Apache ignores it
  *
  * The formats are distinguished by length, because the first message goes to servers whose release is unknown.
  *
@@ -27,7 +27,7 @@ export interface Notification {
   readonly vote: Vote;
   /** The text of the sender's configuration; null in formats without one. */
   readonly config: string | null;
-  /** The text of the proposed configuration, if the candidate has a vote only in that one. */
+  /** The text of the proposed configuration, if the candidate or the recipient has a vote only in that one. */
   readonly proposedConfig?: string | undefined;
 }
 

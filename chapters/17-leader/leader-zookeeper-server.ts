@@ -74,8 +74,8 @@ export class LeaderZooKeeperServer {
   private readonly stats: LeaderStats;
   /**
    * Null unless clients may change the membership. Such a change is a write whose COMMIT becomes COMMITANDACTIVATE. In
-   * Zoowalk it first waits at a gate while the leader tests its disk, because a server that cannot save the new
-   * membership has to stop. Later requests wait behind it.
+   * Zoowalk it first waits at a gate until the earlier writes are committed and the leader has tested its disk. Later
+   * requests wait behind it.
    */
   private readonly reconfig: ReconfigCoordinator | null;
 
@@ -98,7 +98,8 @@ export class LeaderZooKeeperServer {
       readBarrier: (callback) => this.readBarrier(callback),
       runInOrder: (task) => this.runInOrder(task),
       report: () => this.stats.report(learners.synced, learners.observerStats, this.proposals.pendingSyncCount),
-      expiryHorizonMs: dependencies.expiryHorizonMs,
+      // No session expires while requests wait at the gate, because they would fail before its close is proposed.
+      expiryHorizonMs: (nowMs) => (this.reconfig?.gate?.isHolding ? 0 : dependencies.expiryHorizonMs(nowMs)),
       reconfig: this.reconfig,
       onFailure,
     });
@@ -222,9 +223,8 @@ export class LeaderZooKeeperServer {
     { sessionId, timeoutMs }: RevalidatePacket,
     reply: (result: Buffer) => void,
   ): void {
-    // If the session is closing, its close is ahead of the reply from here on. Otherwise it cannot expire while it waits.
+    // If the session is closing, this submits its close ahead of the reply.
     const session = this.chain.findSession(sessionId);
-    if (session) this.chain.touch(session);
     this.runInOrder(() => {
       const isOpen = session !== undefined && !session.isClosing;
       if (isOpen) this.chain.onSessionMoved(session, timeoutMs, learnerId);

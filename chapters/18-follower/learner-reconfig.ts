@@ -46,9 +46,12 @@ export class LearnerReconfig {
   /** This server's role when it connected. */
   private readonly role: PeerRole;
   /** What NEWLEADER carried. */
-  private newLeader: { readonly configuration: QuorumVerifier; readonly epoch: bigint } | null = null;
-  /** The last reconfig with a plain COMMIT. UPTODATE, or a reconfig that follows it, proves that it is committed. */
+  private newLeader: { readonly configuration: QuorumVerifier; readonly isFromCurrentEpoch: boolean } | null = null;
+  /** The last reconfig with a plain COMMIT. A later one proves that it is committed, because a leader allows only one at a time. */
   private inherited: QuorumVerifier | null = null;
+  private isSnapshot = false;
+  /** A proposal that the leader lacks. It stays pending for as long as this server's old log may survive a crash. */
+  private withdrawn: QuorumVerifier | null = null;
   /** The committed configuration at the last `checkConfiguration`. */
   private knownConfiguration: QuorumVerifier;
 
@@ -73,6 +76,9 @@ export class LearnerReconfig {
       case PacketType.informAndActivate:
         this.onInform(packet);
         return;
+      case PacketType.snap:
+        this.isSnapshot = true;
+        return;
       case PacketType.newLeader:
         this.onNewLeader(packet);
         return;
@@ -80,14 +86,7 @@ export class LearnerReconfig {
         this.onUpToDate();
         return;
       default:
-        packet.type satisfies (typeof PacketType)[
-          | 'leaderInfo'
-          | 'diff'
-          | 'trunc'
-          | 'snap'
-          | 'ping'
-          | 'revalidate'
-          | 'sync'];
+        packet.type satisfies (typeof PacketType)['leaderInfo' | 'diff' | 'trunc' | 'ping' | 'revalidate' | 'sync'];
     }
   }
 
@@ -137,21 +136,25 @@ export class LearnerReconfig {
   }
 
   private onNewLeader({ configuration: text, epoch }: NewLeaderPacket): void {
-    if (text === null || !this.member.quorumSettings.reconfigEnabled) return;
+    const { membership, quorumSettings } = this.member;
+    if (text === null || !quorumSettings.reconfigEnabled) return;
     const configuration = this.parseConfiguration(text);
-    if (configuration.version > (this.inherited?.version ?? configuration.version)) this.activateInherited();
-    this.member.membership.propose(configuration);
-    this.newLeader = { configuration, epoch };
+    // A configuration's version is the zxid of its reconfig.
+    const isFromCurrentEpoch =
+      configuration.version > epochZxid(epoch) && epochOf(configuration.version as Zxid) === epoch;
+    if (isFromCurrentEpoch) this.activateInherited();
+    if (this.isSnapshot && configuration.version <= membership.version) this.withdrawn = membership.proposed;
+    else membership.propose(configuration);
+    this.newLeader = { configuration, isFromCurrentEpoch };
   }
 
-  /** A configuration's version is the zxid of its reconfig. One that this leader proposed itself may never commit. */
   private onUpToDate(): void {
-    this.activateInherited();
     if (this.newLeader === null) return;
-    const { configuration, epoch } = this.newLeader;
-    const { version } = configuration;
-    const isFromCurrentEpoch = version > epochZxid(epoch) && epochOf(version as Zxid) === epoch;
-    const isUncommitted = isFromCurrentEpoch && version > this.member.database.tree.lastProcessedZxid;
+    const { membership, database } = this.member;
+    const { configuration, isFromCurrentEpoch } = this.newLeader;
+    if (this.withdrawn !== null && this.withdrawn === membership.proposed) membership.propose(configuration);
+    // A reconfig that this leader proposed itself may never commit.
+    const isUncommitted = isFromCurrentEpoch && configuration.version > database.tree.lastProcessedZxid;
     if (!isUncommitted) this.activate(configuration, null);
   }
 

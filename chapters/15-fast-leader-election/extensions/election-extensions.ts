@@ -76,11 +76,11 @@ export class ElectionExtensions<A extends Attempt> {
       peer.processProposedConfig?.(proposedConfig);
   }
 
-  configOfCandidate({ state, leader }: Vote): string | undefined {
+  proposedConfigFor(to: ServerId, { state, leader }: Vote): string | undefined {
     const { committed, proposed } = this.election.peer.membership;
-    const isNewCandidate =
-      state === 'looking' && committed.weightOf(leader) === 0 && (proposed?.weightOf(leader) ?? 0) > 0;
-    return isNewCandidate ? proposed?.toText() : undefined;
+    if (state !== 'looking' || proposed === null) return undefined;
+    const gainsVote = (id: ServerId): boolean => committed.weightOf(id) === 0 && proposed.weightOf(id) > 0;
+    return gainsVote(leader) || gainsVote(to) ? proposed.toText() : undefined;
   }
 
   /** @returns whether the voting rule applies to the notification */

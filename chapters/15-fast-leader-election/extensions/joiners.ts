@@ -2,7 +2,7 @@
  * Zoowalk only. A *joiner* is a voter only in the proposed configuration, and starts an election without a candidate.
  * If the leader fails during the reconfiguration, a joiner may have the most recent log. Its extra transactions may be
  * committed, in which case only a server that has them may lead, so it must be able to run for election. A
- * voter that has missed the proposal learns it from the votes for the joiner.
+ * joiner or a voter that has missed the proposal learns it from the notifications of the other voters.
  */
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
@@ -32,16 +32,18 @@ export class Joiners {
   }
 
   /**
-   * Whether another voter supports a candidate that has no vote as far as this server knows, and is more up to date.
-   * A joiner's own word is not enough: if no voter has the proposal, it was not committed and is not needed.
+   * Whether this server needs the proposal that a voter has sent: because it may be a joiner itself, or because the
+   * voter's candidate is more up to date and has no vote as far as this server knows. A joiner's own word is not enough.
+   * If no voter has the proposal, it was not committed.
    */
   mustLearnOf(sender: ServerId, { vote, config }: Notification, candidacy: Candidate): boolean {
     const { verifiers } = this.electorate;
     const [committed] = verifiers;
-    const isSameBase = committed.votingMembers.has(sender) && configVersionOf(config ?? '') === committed.version;
+    if (!committed.votingMembers.has(sender) || configVersionOf(config ?? '') !== committed.version) return false;
+    if (!this.electorate.isVoter(this.self.id)) return true;
     const isAhead =
       vote.peerEpoch === candidacy.peerEpoch ? vote.zxid > candidacy.zxid : vote.peerEpoch > candidacy.peerEpoch;
-    return isSameBase && isAhead && verifiers.every((verifier) => verifier.weightOf(vote.leader) === 0);
+    return isAhead && verifiers.every((verifier) => verifier.weightOf(vote.leader) === 0);
   }
 
   /**

@@ -122,6 +122,7 @@ export class ReconfigCoordinator {
   onCommit(zxid: Zxid): void {
     const { id, membership, world, designateLeader } = this.member;
     const { proposed } = membership;
+    this.gate?.onCommit();
     if (proposed?.version !== zxid) return;
     const leaderId = this.designatedLeader();
     this.successors.clear();

@@ -70,7 +70,7 @@ async function mutate(
   explained: ReadonlySet<string>,
 ): Promise<{ score: MutationScore; modules: readonly string[] }> {
   const learnerFile = workspace.learnerFile(lab);
-  const { text, mutants } = await instrument(learnerFile, reference);
+  const { text, mutants } = await instrumentGaps(learnerFile, reference);
   writeFileSync(learnerFile, text);
   const program = await bundleChecks(workspace, lab, []);
   const runner = new CheckRunner(workspace, lab, [], { program });
@@ -117,26 +117,27 @@ async function mutate(
   }
 }
 
-/** Instruments the reference with every mutant, each behind a switch that mutant-checks.node.ts sets. */
-async function instrument(path: string, reference: string): Promise<{ text: string; mutants: readonly Mutant[] }> {
+/** Instruments the gaps of the reference with every mutant, each behind a switch that mutant-checks.node.ts sets. */
+async function instrumentGaps(path: string, reference: string): Promise<{ text: string; mutants: readonly Mutant[] }> {
   const mutate = findGaps(path, reference).map(({ firstLine, lastLine }) => ({
     start: { line: firstLine - 1, column: 0 },
     end: { line: lastLine, column: 0 },
   }));
-  const { files, mutants } = await new Instrumenter(SILENT_LOGGER).instrument(
-    [{ name: path, mutate, content: reference }],
-    {
-      plugins: null,
-      excludedMutations: ['StringLiteral'],
-      ignorers: [],
-    },
-  );
+  const { files, mutants } = await instrument([{ name: path, mutate, content: reference }]);
+  return { text: files[0]?.content ?? '', mutants };
+}
+
+export async function instrument(
+  sources: Parameters<Instrumenter['instrument']>[0],
+): ReturnType<Instrumenter['instrument']> {
+  const options = { plugins: null, excludedMutations: ['StringLiteral'], ignorers: [] };
+  const { files, mutants } = await new Instrumenter(SILENT_LOGGER).instrument(sources, options);
   // Excluded mutants already have a status.
-  return { text: files[0]?.content ?? '', mutants: mutants.filter(({ status }) => status === undefined) };
+  return { files, mutants: mutants.filter(({ status }) => status === undefined) };
 }
 
 /** One line without a line number, so that it is stable under unrelated edits. */
-function formatMutation(source: string, { location: { start, end }, replacement = '' }: Mutant): string {
+export function formatMutation(source: string, { location: { start, end }, replacement = '' }: Mutant): string {
   const lines = source.split('\n').slice(start.line, end.line + 1);
   const original = lines.map((line) => line.trim()).join(' ');
   const changed = [

@@ -8,7 +8,8 @@
  *   clients, even if a minority stays down.
  * - `replicas-converge`: servers that have applied the same zxid have the same tree.
  * - `no-ephemeral-outlives-its-session`, on any server.
- * - `only-disk-errors-stop-a-server`.
+ * - `only-disk-errors-stop-a-server`, and `roles-throw-no-exceptions`.
+ * - Those of `checkCalmPeriod`, with which the run ends.
  */
 
 import { DiskError } from '#00-introduction/world.js';
@@ -21,7 +22,9 @@ import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.j
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
 import { type Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
 import { instrumentMember, type ZabEvent } from '#29-zab/simulation/zab-event.js';
+import { checkCalmPeriod } from '#simulator/cluster/ensemble/calm-period.js';
 import { ClientWorkload } from '#simulator/cluster/ensemble/client-workload.js';
+import { MAX_STALL_MS } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
 import { type EnsemblePlan, shrinkCandidates } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { clientProfileOf, ensembleOptionsOf, leaveZxids } from '#simulator/cluster/ensemble/ensemble-setup.js';
@@ -36,6 +39,8 @@ export type RolesFactory = (peer: Pick<QuorumPeer, 'member'>) => Roles;
 
 /** A healthy ensemble recovers within this time. */
 const RECOVERY_LIMIT_MS = 120_000;
+/** After the last stall has ended, the timeouts that it caused have expired within this time. */
+const SETTLING_MS = 3000;
 const MAX_ZXIDS_BEFORE_ROLLOVER = 100;
 
 /** @param createRoles replaces the servers' roles, for testing that the checkers catch defects */
@@ -129,7 +134,15 @@ export class EnsembleFaultRun {
       await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
     }
     this.violation = findViolation() ?? this.checkFinalState(isDone());
-    this.violation ??= checkSessions(this.transcript.entries, checker.history);
+    // Too few zxids are a fault that does not end.
+    if (stateChecker && this.violation === null && !plan.features.includes('zxid rollover')) {
+      Object.assign(simulation.network.conditions, { resetProbability: 0, refuseProbability: 0, slowProbability: 0 });
+      await simulation.run({ until: hasViolation, untilMs: plan.durationMs + MAX_STALL_MS + SETTLING_MS });
+      await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
+      this.violation =
+        findViolation() ?? this.checkFinalState(isDone()) ?? (await checkCalmPeriod(zoo)) ?? findViolation();
+    }
+    this.violation ??= this.roleFailure ?? checkSessions(this.transcript.entries, checker.history);
   }
 
   private record(event: ZabEvent): void {
@@ -179,6 +192,16 @@ export class EnsembleFaultRun {
       invariant: 'only-disk-errors-stop-a-server',
       details: `server ${member.id}: ${member.failure?.message}`,
     };
+  }
+
+  /** A server logs an unexpected exception in a role and starts an election, which would hide the bug. */
+  private get roleFailure(): Violation | null {
+    for (const { id, events } of this.zoo.members) {
+      const failure = events.find((event) => event.kind === 'role-failure' && !(event.error instanceof DiskError));
+      if (failure && 'error' in failure)
+        return { invariant: 'roles-throw-no-exceptions', details: `server ${id}: ${failure.error}` };
+    }
+    return null;
   }
 
   private checkFinalState(isDone: boolean): Violation | null {

@@ -7,11 +7,12 @@
  * - `configurations-are-committed-jointly`: a server activates a configuration only once a quorum of it, and a quorum of
  *   the one before it, have saved it.
  * - `configurations-form-one-chain`: no server activates a configuration that the others have skipped.
+ * - `reconfigs-overtake-no-write`: the transaction before a reconfig is committed when the reconfig takes effect.
  * - `expired-sessions-are-closed`: a server reports an expiry only once the close is committed.
  */
 import type { ConnectRequest, ConnectResponse, ReplyHeader } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { hex, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
+import { hex, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
@@ -134,6 +135,12 @@ export class StateChecker {
       this.fail(
         'configurations-are-committed-jointly',
         `${activation()}, which only {${[...holders].join(', ')}} have saved`,
+      );
+    const before = zxid(version - 1n);
+    if (this.checker.proposal(before) && !this.checker.history.has(before))
+      this.fail(
+        'reconfigs-overtake-no-write',
+        `${activation()}, but the write before it, 0x${hex(before)}, is not committed`,
       );
     this.configurations.push(configuration);
     this.checkedZxid = null;

@@ -1,0 +1,93 @@
+/** `npm run sim:mutants`: measures what the simulator alone notices, with the mutation tool of the labs. */
+import { readFileSync } from 'node:fs';
+import { relative, resolve } from 'node:path';
+import { Worker } from 'node:worker_threads';
+import { Command } from 'commander';
+import { build } from 'rolldown';
+import { ProgressLine } from '#runtime/node/progress-line.node.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { parseSeed } from '#testing/harness/option-parsers.node.js';
+import { formatMutation, instrument } from '../../labs/runner/verify/mutants.node.js';
+import type { Trial, TrialResult } from './worker.node.js';
+
+const BUNDLE = resolve('.scratch', 'sim-mutants', `${process.pid}.mjs`);
+/** A run takes about a second, so this one is in an endless loop. */
+const TRIAL_TIMEOUT_MS = 30_000;
+
+const { sample, seeds, runs, only } = new Command('npm run sim:mutants --')
+  .description(
+    "Mutates the replication files of ARCHITECTURE.md's reading list, and lists the mutants that no seed exposes.",
+  )
+  .option('--sample <number>', 'how many mutants to draw, always the same ones', parseSeed, 200)
+  .option('--seeds <number>', 'use the seeds from 1 to this one', parseSeed, 300)
+  .option('--runs <number>', 'try a mutant with at most this many of the seeds that reach it', parseSeed, 40)
+  .option('--only <ids...>', 'try only these mutants of the sample, by their numbers in the report')
+  .parse()
+  .opts<{ sample: number; seeds: number; runs: number; only?: string[] }>();
+
+const rows = readFileSync('ARCHITECTURE.md', 'utf8').matchAll(
+  /^\| \d+ \| (?:Broadcast|Election|Recovery|The roles) \|.*?\((.+?)\)/gm,
+);
+const sources = new Map([...rows].map(([, path = '']) => [resolve(path), readFileSync(path, 'utf8')]));
+const { files, mutants } = await instrument([...sources].map(([name, content]) => ({ name, content, mutate: true })));
+await build({
+  input: resolve('scripts', 'sim-mutants', 'worker.node.ts'),
+  platform: 'node',
+  transform: { target: 'node20' },
+  plugins: [{ name: 'mutants', load: (id) => files.find(({ name }) => name === id)?.content }],
+  logLevel: 'silent',
+  output: { file: BUNDLE, banner: 'globalThis.__stryker__ = { mutantCoverage: { static: {}, perTest: {} } };' },
+});
+
+let worker: Worker | null = null;
+
+/** A worker that crashes or hangs has noticed the mutant too, and is replaced. */
+function tryOut(trial: Trial): Promise<TrialResult> {
+  const current = worker ?? new Worker(BUNDLE, { execArgv: [], resourceLimits: { maxOldGenerationSizeMb: 2048 } });
+  worker = current;
+  return new Promise((done) => {
+    const finish = (result: TrialResult): void => {
+      clearTimeout(timer);
+      current.removeAllListeners('message').removeAllListeners('error');
+      done(result);
+    };
+    const abort = (violated: string): void => {
+      worker = null;
+      void current.terminate();
+      finish({ violated, reached: [] });
+    };
+    const timer = setTimeout(() => abort('timeout'), TRIAL_TIMEOUT_MS);
+    current
+      .once('message', finish)
+      .once('error', ({ name }) => abort(name))
+      .postMessage(trial);
+  });
+}
+
+const progress = new ProgressLine();
+const seedsByMutant = new Map<string, number[]>();
+for (let seed = 1; seed <= seeds; seed++) {
+  progress.show(`the original code, seed ${seed} of ${seeds}`);
+  const { violated, reached } = await tryOut({ mutant: undefined, seed });
+  if (violated !== null) throw new Error(`the original code violates ${violated}: npm run sim -- --seed ${seed}`);
+  for (const id of reached) seedsByMutant.set(id, [...(seedsByMutant.get(id) ?? []), seed]);
+}
+
+const random = new SeededRandom('mutants');
+const remaining = [...mutants];
+const drawn = mutants.slice(0, sample).flatMap(() => remaining.splice(random.integer(remaining.length), 1));
+const tried = drawn.filter(({ id }) => only?.includes(id) ?? true);
+let killed = 0;
+for (const [index, mutant] of tried.entries()) {
+  progress.show(`mutant ${index + 1} of ${tried.length}`);
+  const reaching = (seedsByMutant.get(mutant.id) ?? []).slice(0, runs);
+  let violated: string | null = null;
+  for (const seed of reaching) violated ??= (await tryOut({ mutant: mutant.id, seed })).violated;
+  progress.clear();
+  if (violated !== null) killed++;
+  const place = `${relative('chapters', mutant.fileName)}:${mutant.location.start.line + 1}`;
+  const verdict = violated === null ? `SURVIVES ${reaching.length} seeds` : `killed (${violated})`;
+  console.log(`${mutant.id} ${verdict} ${place}: ${formatMutation(sources.get(mutant.fileName) ?? '', mutant)}`);
+}
+console.log(`\nKilled: ${killed} of ${tried.length}, drawn from ${mutants.length} in ${sources.size} files.`);
+process.exit();
