@@ -45,6 +45,14 @@ function failureOf({ dir }: Environment, run: () => unknown): string {
 }
 
 describe.each(Object.entries(ENVIRONMENTS))('in %s', (_name, createEnvironment) => {
+  test('draws a random integer only below a bound from 1 to 2^32', () => {
+    const { random } = createEnvironment().world;
+    for (const bound of [0, -1, 1.5, Number.NaN, 2 ** 32 + 1])
+      expect(() => random.integer(bound), `the bound ${bound}`).toThrow(RangeError);
+    expect(random.integer(1)).toBe(0);
+    expect(random.integer(2 ** 32)).toSatisfy((value) => Number.isInteger(value) && value >= 0 && value < 2 ** 32);
+  });
+
   test('echoes data, and reports the close exactly once on each side', async () => {
     const { world, settle } = createEnvironment();
     const events: string[] = [];

@@ -1,7 +1,7 @@
 /** Tests of read-only mode on a partitioned member. */
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { SimulatedEnsemble, type ZooKeeper } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { proves } from '#testing/harness/proves.js';
 
 async function startEnsemble(): Promise<SimulatedEnsemble> {
@@ -67,4 +67,60 @@ test('a normal election does not trigger read-only mode', async () => {
   await zoo.simulation.runFor(10_000);
   const messages = zoo.members.flatMap(({ machine }) => machine.logEntries.map(({ message }) => message));
   expect(messages.filter((message) => message.includes('read-only mode'))).toEqual([]);
+});
+
+test('a read-only server does not report a session that it has never seen as expired', async () => {
+  const zoo = await startEnsemble();
+  setPartitioned(zoo, true);
+  const reader = await zoo.settle(zoo.connect('reader', { to: 1, canBeReadOnly: true }));
+  expect(reader.state).toBe('ConnectedReadOnly');
+  const owner = await zoo.settle(zoo.connect('owner', { to: 2 }));
+  const session = { id: owner.sessionId, password: owner.sessionPassword };
+  const resumed = zoo.connect('second', { to: 1, session, canBeReadOnly: true });
+  resumed.catch(() => {});
+  await zoo.simulation.runFor(3000);
+  setPartitioned(zoo, false);
+  expect((await zoo.settle(resumed)).sessionId).toBe(session.id);
+});
+
+test.each([
+  ['has just started', false],
+  ['has led before', true],
+])('a server that %s and is elected out of read-only mode lets a later server join', async (_, hasLed) => {
+  const zoo = hasLed
+    ? await startEnsemble()
+    : new SimulatedEnsemble({ seed: 1, server: { readOnlyModeEnabled: true } });
+  if (hasLed) for (const id of [1, 2]) zoo.member(id).crash();
+  else await zoo.settle(zoo.member(3).start());
+  await zoo.simulation.runFor(5000);
+  expect(zoo.member(3).machine.logEntries.map(({ message }) => message)).toContain(
+    'cannot find a leader: entering read-only mode',
+  );
+  await zoo.settle(zoo.member(2).start());
+  await zoo.simulation.runFor(5000);
+  expect(zoo.states()).toEqual({ zoo1: 'down', zoo2: 'following', zoo3: 'leading' });
+
+  await zoo.settle(zoo.member(1).start());
+  await zoo.simulation.runFor(5000);
+  // The votes that were queued for server 1 suffice the first time. In its next round, it needs the leader's reply.
+  zoo.simulation.network.breakConnections('zoo1', 'zoo3');
+  await zoo.simulation.runUntil(() => zoo.member(1).state === 'looking');
+  await zoo.simulation.runFor(5000);
+  expect(zoo.states()).toEqual({ zoo1: 'following', zoo2: 'following', zoo3: 'leading' });
+});
+
+// The leader is cut off, logs a write and steps down. The others establish an epoch without the write.
+test("a read-only server serves a logged write that never commits, as Apache's does", async () => {
+  const zoo = await startEnsemble();
+  const { network } = zoo.simulation;
+  const writer = await zoo.settle(zoo.connect('writer', { to: 3 }));
+  for (const follower of ['zoo1', 'zoo2']) network.partition('zoo3', follower);
+  await expect(zoo.settle(writer.setData('/payout', 'batch=8'))).rejects.toThrow('ConnectionLoss');
+  const reader = await zoo.settle(zoo.connect('reader', { to: 3, canBeReadOnly: true }));
+  const read = async (client: ZooKeeper): Promise<string> => String((await zoo.settle(client.getData('/payout'))).data);
+  expect([reader.state, await read(reader)]).toEqual(['ConnectedReadOnly', 'batch=8']);
+
+  await zoo.untilAgreed([zoo.member(1), zoo.member(2)]);
+  network.heal();
+  expect(await read(await zoo.settle(zoo.connect('later', { to: 3 })))).toBe('batch=7');
 });

@@ -123,6 +123,11 @@ describe('two servers with an oracle', () => {
     proves('EL-20');
   });
 
+  test('the oracle completes only a quorum that contains this server', () => {
+    const quorum = parse(TWO, { askOracle: () => true, isSelf: (id) => id === 2n });
+    expect([ids(1), ids(2), ids(1, 2)].map((each) => quorum.containsQuorum(each))).toEqual([false, true, true]);
+  });
+
   test('the oracle does not make a quorum of no voter', () => {
     expect([ids(), ids(7)].map((each) => two(TWO, true).quorum.containsQuorum(each))).toEqual([false, false]);
   });

@@ -12,7 +12,7 @@ import { decodeInitialMessage, encodeInitialMessage } from '#15-fast-leader-elec
 import { decodeNotification, encodeNotification } from '#15-fast-leader-election/notification.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { connectRaw, framed, type RawConnection } from '#testing/clients/raw-connection.node.js';
-import { describeServers } from '#testing/harness/describe-servers.js';
+import { describeReleases, describeServers, type ServerUnderTest } from '#testing/harness/describe-servers.js';
 import { proves } from '#testing/harness/proves.js';
 import { startApacheServer } from '#testing/peers/apache-server.node.js';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
@@ -38,26 +38,9 @@ afterEach(async () => {
   for (const cleanup of cleanups.splice(0).reverse()) await cleanup();
 });
 
-describeServers('a looking server', ({ name }) => {
-  /**
-   * Starts server 2.
-   * @returns a handle for connecting to it as the other servers
-   */
-  async function startLooking(properties: Record<string, string> = {}): Promise<LookingServer> {
-    const ports = new Map<number, { readonly quorum: number; readonly election: number }>();
-    for (const id of [1, 2, 3, 4]) ports.set(id, { quorum: await freePort(), election: await freePort() });
-    const config: Record<string, string> = { tickTime: '500', initLimit: '20', syncLimit: '20', ...properties };
-    for (const [id, { quorum, election }] of ports) {
-      config[`server.${id}`] = `${HOST}:${quorum}:${election}:${id === 4 ? 'observer' : 'participant'}`;
-    }
-    const options = { config, myId: 2 };
-    const server =
-      name === 'apache'
-        ? await startApacheServer({ ...options, ready: 'running' })
-        : await startZoowalkProcess(options);
-    cleanups.push(() => server[Symbol.asyncDispose]());
-    return new LookingServer(ports);
-  }
+describeServers('a looking server', (server) => {
+  const { name } = server;
+  const startLooking = (properties = {}): Promise<LookingServer> => startLookingServer(server, properties);
 
   test('sends its vote to a voter with a higher ID in the expected wire format', async () => {
     proves('NF-1', 'NF-2', 'NF-3', 'NF-4', 'NF-5', 'NF-6', 'NF-7', 'EL-02', 'EL-03', 'EL-21', 'QC-05', 'QC-06');
@@ -351,7 +334,44 @@ describeServers('a looking server', ({ name }) => {
   });
 });
 
+describeReleases('a vote with a trailing proposed configuration', (server) => {
+  test('is counted like any other', async () => {
+    const looking = await startLookingServer(server);
+    const leader = await listen(looking.quorumPortOf(3));
+    const three = await looking.connectAs(3);
+    const { vote } = decodeNotification(notification({ leader: 3, zxid: 5n }));
+    const proposedConfig = looking.config.replace('observer', 'participant').replace('version=0', 'version=5');
+    three.send(encodeNotification({ vote, config: looking.config, proposedConfig }));
+    expect(await receiveVoteUntil(three, ({ leader }) => leader === 3n)).toEqual(vote);
+    // The two votes are a quorum, so the server connects to its new leader.
+    await leader.next();
+  });
+});
+
 // -------------------------------------------------------------------------------------------------- helpers
+
+/**
+ * Starts server 2.
+ * @returns a handle for connecting to it as the other servers
+ */
+async function startLookingServer(
+  { name, release }: ServerUnderTest,
+  properties: Record<string, string> = {},
+): Promise<LookingServer> {
+  const ports = new Map<number, { readonly quorum: number; readonly election: number }>();
+  for (const id of [1, 2, 3, 4]) ports.set(id, { quorum: await freePort(), election: await freePort() });
+  const config: Record<string, string> = { tickTime: '500', initLimit: '20', syncLimit: '20', ...properties };
+  for (const [id, { quorum, election }] of ports) {
+    config[`server.${id}`] = `${HOST}:${quorum}:${election}:${id === 4 ? 'observer' : 'participant'}`;
+  }
+  const options = { config, myId: 2 };
+  const server =
+    name === 'apache'
+      ? await startApacheServer({ ...options, release, ready: 'running' })
+      : await startZoowalkProcess(options);
+  cleanups.push(() => server[Symbol.asyncDispose]());
+  return new LookingServer(ports);
+}
 
 interface VoteFields {
   readonly leader: number;

@@ -46,6 +46,13 @@ describe('a notification', () => {
     expect(decodeNotification(bytes).vote.state).toBe(state);
   });
 
+  test("carries a proposed configuration after the end of Apache's layout", () => {
+    const proposedConfig = 'server.1=a:2888:3888:participant\nserver.2=b:2888:3888:participant\nversion=10000000b';
+    const bytes = encodeNotification({ vote, config, proposedConfig });
+    expect(bytes).toEqual(Buffer.concat([encodeNotification({ vote, config }), Buffer.from(proposedConfig)]));
+    expect(decodeNotification(bytes)).toEqual({ vote, config, proposedConfig });
+  });
+
   test('of 28 bytes takes its epoch from the zxid', () => {
     proves('NF-8');
     const bytes = encodeNotification({ vote: { ...vote, peerEpoch: 9n }, config }).subarray(0, 28);

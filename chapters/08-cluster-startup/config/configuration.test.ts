@@ -167,6 +167,12 @@ describe('a member of an ensemble', () => {
     proves('EL-19', 'EL-20', 'RC-03');
   });
 
+  test.each([1n, 2n])('lets the oracle complete only a quorum that contains the server in myid, %s', (myId) => {
+    const two = `${LIMITS}oraclePath=oracle\nserver.1=a:1:2\nserver.2=b:1:2`;
+    const { quorum } = peerOf(two, { '/data/myid': `${myId}`, '/here/oracle': '1' });
+    expect([1n, 2n].filter((id) => quorum.containsQuorum(new Set([serverId(id)])))).toEqual([myId]);
+  });
+
   test('reads every peer setting', () => {
     const lines =
       'connectToLearnerMasterLimit=3\nreconfigEnabled=true\nelectionAlg=3\nquorumListenOnAllIPs=true\n' +

@@ -55,7 +55,9 @@ test('detects a read of data that was never committed', () => {
 });
 
 test('detects a sync that misses an acknowledged write', () => {
-  const sync = last(isOf(OpCode.sync));
+  const followsWrite = ({ zxid, sentMs }: Exchange): boolean =>
+    exchanges.some((write) => write.isWrite && write.zxid === zxid && (write.repliedMs ?? sentMs) < sentMs);
+  const sync = last((exchange) => isOf(OpCode.sync)(exchange) && followsWrite(exchange));
   const before = (sync.zxid - 1n) as Exchange['zxid'];
   expect(violationWith(withReply(sync, { zxid: before }))).toBe('reads-after-sync-are-up-to-date');
 });
@@ -96,4 +98,28 @@ const lastWriteOf = ({ session }: Exchange, before: number): Exchange['zxid'] =>
 test('detects a lost watch event', () => {
   const event = entries.find((entry) => entry.kind === 'packet' && entry.packet.kind === 'event');
   expect(violationWith(entries.filter((entry) => entry !== event))).toBe('no-watch-is-lost');
+});
+
+/** The entry of the request that an exchange answers. */
+const requestOf = ({ request }: Exchange): PacketEntry =>
+  entries.find((entry) => entry.kind === 'packet' && entry.packet.details.record === request) as PacketEntry;
+
+test('detects a reply that reports the result of another request with the same xid', () => {
+  const request = requestOf(last(isOf(OpCode.setData)));
+  const { packet } = request;
+  const details = { ...packet.details, record: { ...packet.details.record, data: Buffer.from('something else') } };
+  const changed = { ...request, packet: { ...packet, details } } as PacketEntry;
+  expect(violationWith(entries.map((entry) => (entry === request ? changed : entry)))).toBe(
+    'replies-belong-to-their-requests',
+  );
+});
+
+test('detects unanswered writes that commit in another order than they were sent', () => {
+  const later = last(isOf(OpCode.setData));
+  const earlier = last((other) => other.isWrite && other.session === later.session && other.zxid < later.zxid);
+  const [first, second] = [requestOf(earlier), requestOf(later)];
+  // Without the replies, only the history shows the order.
+  const unanswered = entries.filter((entry) => entry.kind !== 'packet' || entry.packet.kind !== 'reply');
+  const swapped = unanswered.map((entry) => (entry === first ? second : entry === second ? first : entry));
+  expect([violationWith(unanswered), violationWith(swapped)]).toEqual([undefined, 'writes-commit-in-the-order-sent']);
 });

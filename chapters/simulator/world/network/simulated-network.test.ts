@@ -611,3 +611,42 @@ describe('a partition', () => {
     expect(() => simulation.network.partition('a', 'x')).toThrow('unknown machine x; the machines are: a');
   });
 });
+
+describe('stalled connections', () => {
+  test('hold back data in one direction, and deliver it once and in order when released', async () => {
+    const { client, clientHandler, server, serverHandler } = await pair();
+    const release = simulation.network.stallConnections('client', 'server');
+    client.write(Buffer.from('held '));
+    client.write(Buffer.from('back'));
+    server.write(Buffer.from('passes'));
+    await simulation.runFor(60_000);
+    expect([serverHandler.text, clientHandler.text]).toEqual(['', 'passes']);
+    release();
+    release();
+    await simulation.runFor(10);
+    expect(serverHandler.text).toBe('held back');
+  });
+
+  test('are overtaken by a later connection', async () => {
+    const { client, serverHandler } = await pair();
+    const release = simulation.network.stallConnections('client', 'server');
+    client.write(Buffer.from('old'));
+    const later = simulation.machine('client').world.network.connect({ host: 'server', port: 2181 }, new Recorder());
+    later.write(Buffer.from('new '));
+    await simulation.runFor(100);
+    release();
+    await simulation.runFor(10);
+    expect(serverHandler.text).toBe('new old');
+  });
+
+  test('stay half-open after the sender has crashed, until they are released', async () => {
+    const { serverHandler } = await pair();
+    const release = simulation.network.stallConnections('client', 'server');
+    simulation.machine('client').crash();
+    await simulation.runFor(60_000);
+    expect(serverHandler.kinds).toEqual([]);
+    release();
+    await simulation.runFor(10);
+    expect(serverHandler.kinds).toEqual(['closed']);
+  });
+});

@@ -1,0 +1,83 @@
+/** Learners that return to the leader with a log or a promise from before a crash. */
+import { expect, test } from 'vitest';
+import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+
+const isServing = ({ peer }: SimulatedMember): boolean => peer?.report.isServing ?? false;
+
+async function start(zoo: SimulatedEnsemble): Promise<SimulatedMember> {
+  await zoo.settle(zoo.startAll());
+  await zoo.simulation.runUntil(() => zoo.members.every(isServing));
+  return zoo.leader ?? expect.unreachable();
+}
+
+// Follower B is cut off, and the leader's disk is slow. Follower A acknowledges /x, and loses power without a reset
+// reaching the leader. It reconnects, truncates /x and is cut off. The leader's fsync then returns, and the leader
+// crashes.
+test('an ACK stops counting when the follower reconnects and truncates the proposal', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1 });
+  const { simulation } = zoo;
+  const { network } = simulation;
+  const leader = await start(zoo);
+  const [a, b] = zoo.members.filter((member) => member !== leader) as [SimulatedMember, SimulatedMember];
+  const client = await zoo.settle(zoo.connect('client', { to: Number(leader.id) }));
+  const beforeZxid = leader.peer?.database.lastAppendedZxid ?? expect.unreachable();
+
+  network.partition(leader.machine.name, b.machine.name);
+  leader.machine.stallDisk(1500);
+  const reply = client.create('/x').catch(() => 'unacknowledged');
+  await simulation.runFor(100);
+  expect(a.peer?.database.lastAppendedZxid).toBe(beforeZxid + 1n);
+  network.stallConnections(a.machine.name, leader.machine.name);
+  a.crash();
+  await zoo.settle(a.start());
+  await simulation.runUntil(() => a.peer?.database.lastAppendedZxid === beforeZxid, { withinMs: 1000 });
+  network.partition(leader.machine.name, a.machine.name);
+  await simulation.runFor(2000);
+  leader.crash();
+
+  await simulation.runUntil(() => zoo.leaders.some(isServing));
+  expect(zoo.leader?.peer?.database.tree.get('/x')).toBeUndefined();
+  expect(await zoo.settle(reply)).toBe('unacknowledged');
+});
+
+// All servers stop in epoch 1. Twice, server 3 is elected and is killed between writing acceptedEpoch and sending
+// LEADERINFO, so it has accepted epoch 3. Servers 1 and 2 establish epoch 2, and server 3 starts.
+test('a follower that has accepted a later epoch than the established one rejoins', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1 });
+  const { simulation } = zoo;
+  await start(zoo);
+  for (const member of zoo.members) member.kill();
+  const [one, two, three] = [zoo.member(1), zoo.member(2), zoo.member(3)];
+
+  await zoo.settle(two.start());
+  const stopKilling = simulation.onEvent((event) => {
+    if (event.kind === 'rename' && event.machine === 'zoo3' && event.to.endsWith('/acceptedEpoch')) three.kill();
+  });
+  for (let attempt = 0; attempt < 2; attempt++) {
+    await zoo.settle(three.start());
+    await simulation.runUntil(() => three.state === 'down');
+  }
+  stopKilling();
+  await zoo.settle(one.start());
+  await simulation.runUntil(() => [one, two].every(isServing));
+  await zoo.settle(three.start());
+  expect([two.peer?.epochs.current, three.peer?.epochs.accepted]).toEqual([2n, 3n]);
+
+  await simulation.runUntil(() => zoo.members.every(isServing), { withinMs: 60_000 });
+  expect(zoo.members.map(({ peer }) => peer?.epochs.current)).toEqual([4n, 4n, 4n]);
+});
+
+// The observer restarts with epoch 3 in acceptedEpoch, as if a prospective leader had proposed it and then failed. It
+// connects to the followers first, but only the leader can start a later epoch.
+test('an observer that has accepted a later epoch rejoins, although it prefers followers as its masters', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1, observers: 1, peer: { observerMasterPort: 2191 } });
+  const leader = await start(zoo);
+  const observer = zoo.member(4);
+  observer.peer?.epochs.setAccepted(3n);
+  observer.kill();
+  await zoo.settle(observer.start());
+  expect([leader.peer?.epochs.current, observer.peer?.epochs.accepted]).toEqual([1n, 3n]);
+
+  await zoo.simulation.runUntil(() => zoo.members.every(isServing), { withinMs: 60_000 });
+  expect(zoo.members.map(({ peer }) => peer?.epochs.current)).toEqual([4n, 4n, 4n, 4n]);
+});

@@ -1,0 +1,179 @@
+/** Reconfigurations that a crash interrupts or follows closely, and changes to a leader that is a quorum by itself. */
+import { describe, expect, test } from 'vitest';
+import {
+  SimulatedEnsemble,
+  type SimulatedEnsembleOptions,
+  type SimulatedMember,
+  type ZooKeeper,
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
+
+const line = (id: number, role = 'participant', port = 2888): string =>
+  `server.${id}=zoo${id}:${port}:3888:${role};2181`;
+
+const isServing = ({ peer }: SimulatedMember): boolean => peer?.report.isServing ?? false;
+const hasProposal = ({ peer }: SimulatedMember): boolean => Boolean(peer?.membership.proposed);
+
+/** Starts the servers up to `leaderId`, which is elected, and then the rest. The operator connects to the leader. */
+async function start(
+  options: Partial<SimulatedEnsembleOptions>,
+  leaderId = 3,
+): Promise<{ zoo: SimulatedEnsemble; operator: ZooKeeper }> {
+  const zoo = new SimulatedEnsemble({
+    seed: 1,
+    peer: { reconfigEnabled: true },
+    server: { skipAcl: true },
+    ...options,
+  });
+  await zoo.settle(Promise.all(zoo.members.slice(0, leaderId).map((member) => member.start())));
+  await zoo.simulation.runFor(3000);
+  await zoo.settle(zoo.startAll());
+  await zoo.simulation.runUntil(() => zoo.members.every(isServing));
+  expect(zoo.leader?.id).toBe(BigInt(leaderId));
+  const operator = await zoo.settle(zoo.connect('operator', { to: leaderId }));
+  await zoo.simulation.runFor(100);
+  return { zoo, operator };
+}
+
+const untilServing = (zoo: SimulatedEnsemble, ids: readonly number[]): Promise<void> =>
+  zoo.simulation.runUntil(() => ids.every((id) => isServing(zoo.member(id))), { withinMs: 120_000 });
+
+// Only leader 3 logs a reconfig that promotes observers 4 and 5. The voters lose power, and 3 is elected again. Servers
+// 1 and 2 accept its epoch, but its DIFF reaches only 4 and 5. The network then splits into {1, 2}, a quorum of the old
+// configuration, and {3, 4, 5}, a quorum of the new one.
+test('a reconfig in a DIFF is not activated before a joint quorum has acknowledged NEWLEADER', async () => {
+  const { zoo, operator } = await start({ observers: 2 });
+  const { simulation } = zoo;
+  const { network } = simulation;
+  const oldSide = zoo.members.slice(0, 2);
+  const newSide = zoo.members.slice(2);
+  for (const { machine } of oldSide) network.partition('zoo3', machine.name);
+  operator.reconfigure({ joining: [line(4), line(5)] }).catch(() => {});
+  await simulation.runFor(1000);
+  const reconfigZxid = zoo.member(3).peer?.membership.proposed?.version;
+  for (const id of [1, 2, 3]) zoo.member(id).crash();
+  simulation.machine('operator').kill();
+  network.heal();
+  await zoo.settle(zoo.startAll());
+  await simulation.runUntil(() => {
+    const accepted = oldSide.filter(({ peer }) => peer?.epochs.accepted === 2n);
+    for (const { machine } of accepted) network.partitionOneWay('zoo3', machine.name);
+    return accepted.length === 2;
+  });
+  await simulation.runFor(3000);
+  const hasReconfig = ({ peer }: SimulatedMember): boolean => peer?.membership.latest.version === reconfigZxid;
+  expect(zoo.members.filter(hasReconfig).map(({ id }) => id)).toEqual([3n, 4n, 5n]);
+
+  for (const one of oldSide) for (const other of newSide) network.partition(one.machine.name, other.machine.name);
+  await simulation.runFor(60_000);
+  expect(zoo.members.filter(isServing).map(({ id }) => id)).toEqual([1n, 2n]);
+  const writer = await zoo.settle(zoo.connect('writer', { to: 1 }));
+  await zoo.settle(writer.create('/x'));
+  network.heal();
+  await untilServing(zoo, [1, 2, 3]);
+  expect(zoo.member(3).peer?.database.tree.get('/x')).toBeDefined();
+});
+
+describe('the remaining servers elect a leader', () => {
+  // Server 2 lags, and the leader's disk is slow. Servers 1 and 4 log a reconfig that adds 4, and only 4 logs the next
+  // write. The leader loses power. Server 4 does not vote for 1, which is behind it, and 2 has never heard of 4.
+  test('if the joining server has the longest log, and a voter has missed the reconfig', async () => {
+    const { zoo, operator } = await start({ newServers: 1 });
+    const { simulation } = zoo;
+    simulation.network.partition('zoo3', 'zoo2');
+    zoo.member(3).machine.stallDisk(2000);
+    operator.reconfigure({ joining: [line(4)] }).catch(() => {});
+    await simulation.runFor(1000);
+    simulation.network.partition('zoo3', 'zoo1');
+    operator.create('/x').catch(() => {});
+    await simulation.runFor(500);
+    zoo.member(3).crash();
+    const { version } = zoo.member(1).peer?.membership.proposed ?? expect.unreachable();
+    const logs = [2, 1, 4].map((id) => zoo.member(id).peer?.database.lastAppendedZxid);
+    expect(logs).toEqual([version - 1n, version, version + 1n]);
+
+    await simulation.runUntil(() => zoo.leaders.some(isServing), { withinMs: 120_000 });
+    expect(zoo.leader?.id).toBe(4n);
+  });
+
+  // A reconfig raises the weight of server 4 from 0 to 1. Servers 1 and 4 log it, 2 misses it, and the leader loses
+  // power before any ACK arrives. Server 1 votes for 4, which has no weight as far as 2 knows.
+  test('if the best candidate has a weight only in the proposed configuration', async () => {
+    const weights = (last: number): string[] => ['group.1=1:2:3:4', `weight.4=${last}`];
+    const { zoo, operator } = await start({ participants: 4, lines: weights(0) });
+    const { simulation } = zoo;
+    simulation.network.partition('zoo3', 'zoo2');
+    for (const follower of ['zoo1', 'zoo4']) simulation.network.partitionOneWay(follower, 'zoo3');
+    operator.reconfigure({ members: [...[1, 2, 3, 4].map((id) => line(id)), ...weights(1)] }).catch(() => {});
+    await simulation.runFor(500);
+    zoo.member(3).crash();
+    expect(zoo.members.filter(hasProposal).map(({ id }) => id)).toEqual([1n, 4n]);
+
+    await simulation.runUntil(() => zoo.leaders.some(isServing), { withinMs: 120_000 });
+    await untilServing(zoo, [1, 2, 4]);
+  });
+
+  // Only leader 3 logs a reconfig that adds servers 4 and 5, and all three lose power. Servers 1 and 2 establish an
+  // epoch without it. Server 2 then loses power and 3 returns, so that 1 and 3 are a quorum of the committed
+  // configuration only.
+  test('if one of them still has a reconfig that a later epoch has discarded', async () => {
+    const { zoo, operator } = await start({ newServers: 2 });
+    const { simulation } = zoo;
+    for (const other of ['zoo1', 'zoo2', 'zoo4', 'zoo5']) simulation.network.partition('zoo3', other);
+    operator.reconfigure({ joining: [line(4), line(5)] }).catch(() => {});
+    await simulation.runFor(1000);
+    for (const name of ['zoo3', 'zoo4', 'zoo5', 'operator']) simulation.machine(name).crash();
+    await simulation.runFor(30_000);
+    const writer = await zoo.settle(zoo.connect('writer', { to: 1 }));
+    await zoo.settle(writer.create('/later-epoch'));
+    await zoo.settle(writer.close());
+    simulation.network.heal();
+    zoo.member(2).crash();
+    await simulation.runFor(15_000);
+    await zoo.settle(zoo.member(3).start());
+    expect(zoo.members.filter(hasProposal).map(({ id }) => id)).toEqual([3n]);
+
+    await untilServing(zoo, [1, 3]);
+    expect(zoo.member(3).peer?.database.tree.get('/later-epoch')).toBeDefined();
+  });
+});
+
+describe('a leader that is a quorum by itself', () => {
+  // A reconfig changes the leader's quorum port. Server 1 restarts, and looks for the leader there.
+  test.each([
+    ['an oracle', 2, { participants: 2, oraclePick: 2 }],
+    ['its weight', 3, { lines: ['group.1=1:2:3', 'weight.3=3'] }],
+  ])('through %s moves to its new quorum port', async (_, leaderId, options) => {
+    const { zoo, operator } = await start(options, leaderId);
+    const servers = zoo.members.map((_, i) => line(i + 1, 'participant', i + 1 === leaderId ? 2999 : 2888));
+    await zoo.settle(operator.reconfigure({ members: [...servers, ...('lines' in options ? options.lines : [])] }));
+    await zoo.simulation.runFor(5000);
+    zoo.member(1).crash();
+    await zoo.settle(zoo.member(1).start());
+    expect(zoo.member(1).peer?.membership.committed.toText()).toContain(':2999:');
+
+    await untilServing(zoo, [1, leaderId]);
+    expect(zoo.simulation.network.listenerAt(`zoo${leaderId}`, 2999)).toBeDefined();
+  });
+
+  // Between a reconfig and the next ping round, the leader's disk stalls, so only the follower logs /x. Both lose
+  // power. The oracle lets the leader continue alone, and the follower later truncates /x.
+  test("does not let the oracle stand in for the leader's own disk", async () => {
+    const { zoo, operator } = await start({ participants: 2, newServers: 1, oraclePick: 2 }, 2);
+    const { simulation } = zoo;
+    const [follower, leader] = [zoo.member(1), zoo.member(2)];
+    const { stat } = await zoo.settle(operator.reconfigure({ joining: [line(3, 'observer')] }));
+    leader.machine.stallDisk(3000);
+    const reply = operator.create('/x').catch(() => 'unacknowledged');
+    await simulation.runFor(30);
+    expect(follower.peer?.database.lastAppendedZxid).toBe(stat.mzxid + 1n);
+    for (const member of zoo.members) member.crash();
+    await simulation.runFor(5000);
+
+    await zoo.settle(leader.start());
+    await untilServing(zoo, [2]);
+    await zoo.settle(follower.start());
+    await untilServing(zoo, [1, 2]);
+    expect(follower.peer?.database.tree.get('/x')).toBeUndefined();
+    expect(await zoo.settle(reply)).toBe('unacknowledged');
+  });
+});
