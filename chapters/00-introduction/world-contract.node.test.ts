@@ -212,6 +212,15 @@ describe.each(Object.entries(ENVIRONMENTS))('in %s', (_name, createEnvironment) 
     );
   });
 
+  test.each([-2, 1.5, Number.NaN])('refuses %d as a port or a position', async (value) => {
+    const { world, dir } = createEnvironment();
+    const address = { host: 'localhost', port: value };
+    await expect(async () => world.network.listen(address, () => {})).rejects.toThrow(RangeError);
+    const file = world.disk.open(`${dir}/file`, 'create');
+    expect(() => file.read(new Uint8Array(1), value)).toThrow(RangeError);
+    file.close();
+  });
+
   test('runs promises first, then end-of-turn callbacks, then timers', async () => {
     const { world, settle } = createEnvironment();
     const order: string[] = [];

@@ -52,6 +52,8 @@ export interface ServerDependencies {
   readonly serverId: bigint;
   /** The four-letter words: monitoring commands, such as `ruok`, that operators send to the client port. */
   readonly words: FourLetterWords;
+  /** In an ensemble, the start of the epoch. The server has everything that was committed before it. */
+  readonly epochStartZxid?: Zxid;
   readonly createChain: (owner: ChainOwner) => RequestChain;
   /** Called on a fatal error, after which no write can be acknowledged. */
   readonly onFailure: (error: unknown) => void;
@@ -167,7 +169,9 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       return;
     }
     const isReadOnly = this.lacksQuorumFor(request);
-    const { lastZxid } = this;
+    // A read-only server may have shown the client a zxid of an earlier epoch that was never committed.
+    const { epochStartZxid = this.lastZxid } = this.dependencies;
+    const lastZxid = this.lastZxid > epochStartZxid ? this.lastZxid : epochStartZxid;
     const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.config;
     const session = (id: SessionId): Session | undefined => this.chain.findSession(id);
     const handshakeContext = { isReadOnly, lastZxid, minSessionTimeoutMs, maxSessionTimeoutMs, session };

@@ -122,5 +122,7 @@ test("a read-only server serves a logged write that never commits, as Apache's d
 
   await zoo.untilAgreed([zoo.member(1), zoo.member(2)]);
   network.heal();
-  expect(await read(await zoo.settle(zoo.connect('later', { to: 3 })))).toBe('batch=7');
+  // The reader has seen a zxid that no server has, and the new epoch has no write yet.
+  await zoo.simulation.runUntil(() => reader.state === 'SyncConnected', { withinMs: 15_000 });
+  expect(await read(reader)).toBe('batch=7');
 });

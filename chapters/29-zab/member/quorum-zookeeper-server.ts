@@ -11,6 +11,7 @@ import type { ChainOwner, RequestChain } from '#12-request-processors/request-ch
 import { LocalSessions } from '#12-request-processors/sessions/local-sessions.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { epochZxid } from '#29-zab/quorum-packets.js';
 
 /** @param onFailure called when the server can no longer acknowledge writes */
 export function createQuorumZooKeeperServer(
@@ -35,6 +36,7 @@ export function createQuorumZooKeeperServer(
     database,
     words: fourLetterWords,
     serverId,
+    epochStartZxid: epochZxid(member.epochs.current),
     createChain: createRoleChain,
     onFailure,
   });

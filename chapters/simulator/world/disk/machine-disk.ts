@@ -2,6 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { gzipSync } from 'fflate/browser';
 import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
+import { checkRange } from '#simulator/world/check-range.js';
 import type { CountedFault, SimulatedDisk } from '#simulator/world/disk/simulated-disk.js';
 import { SimulatedFile } from '#simulator/world/disk/simulated-file.js';
 import { type DirectoryEntry, parentOf } from '#simulator/world/disk/simulated-namespace.js';
@@ -60,6 +61,7 @@ export class MachineDisk implements Disk {
     const name = this.access.begin('read', path, 'failReads');
     const { content } = this.requireFile('read', name);
     const { startBytes, endBytes } = range ?? { startBytes: 0, endBytes: content.sizeBytes };
+    checkRange('the start of a range', startBytes, endBytes);
     const bytes = Buffer.alloc(Math.max(0, Math.min(endBytes, content.sizeBytes) - startBytes));
     content.read(bytes, startBytes);
     return bytes;
@@ -167,6 +169,7 @@ class MachineFile implements DiskFile {
 
   read(into: Uint8Array, positionBytes: number): number {
     this.checkOpen('read');
+    checkRange('a position', positionBytes);
     this.access.injectFault('failReads', 'read', this.path);
     return this.file.content.read(into, positionBytes);
   }
@@ -202,6 +205,7 @@ class MachineFile implements DiskFile {
 
   truncate(sizeBytes: number): void {
     this.checkOpen('truncate');
+    checkRange('a size', sizeBytes);
     if (!this.isWritable) throw diskError('EBADF', 'truncate', this.path);
     this.access.injectFault('failWrites', 'truncate', this.path);
     this.file.resize(sizeBytes);
@@ -214,6 +218,7 @@ class MachineFile implements DiskFile {
 
   private store(bytes: Uint8Array, positionBytes: number): void {
     const { access, path, file } = this;
+    checkRange('a position', positionBytes);
     if (!this.isWritable) throw diskError('EBADF', 'write', path);
     access.injectFault('failWrites', 'write', path);
     const growthBytes = positionBytes + bytes.length - file.content.sizeBytes;

@@ -6,12 +6,14 @@
 import { invariant } from '#00-introduction/invariant.js';
 import type { Address, Connection, ConnectionHandler, Listener, Network } from '#00-introduction/world.js';
 import { formatAddress, isWildcard, networkError } from '#runtime/network-error.js';
+import { checkRange } from '#simulator/world/check-range.js';
 import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 import { SimulatedConnection } from '#simulator/world/network/simulated-connection.js';
 import type { SimulatedListener, SimulatedNetwork } from '#simulator/world/network/simulated-network.js';
 import { SimulatedPipe } from '#simulator/world/network/simulated-pipe.js';
 
 const LOOPBACK_HOSTS: readonly string[] = ['localhost', '127.0.0.1', '::1'];
+const MAX_PORT = 65_535;
 
 export class MachineNetwork implements Network {
   private readonly network: SimulatedNetwork;
@@ -26,6 +28,7 @@ export class MachineNetwork implements Network {
     const { incarnation, network } = this;
     // On a crashed machine the promise never settles, like every other in-flight operation.
     if (incarnation.hasEnded) return new Promise(() => {});
+    checkRange('a port', address.port, MAX_PORT);
     const isLocal = isWildcard(address.host) || this.resolveMachine(address.host) === incarnation.name;
     const port = address.port === 0 ? network.freePort(incarnation.name) : address.port;
     const entry: SimulatedListener = { incarnation, accept };
@@ -46,6 +49,7 @@ export class MachineNetwork implements Network {
 
   connect(address: Address, handler: ConnectionHandler): Connection {
     const { incarnation, network } = this;
+    checkRange('a port', address.port, MAX_PORT);
     const from = incarnation.name;
     const to = this.resolveMachine(address.host);
     const peerMachine = to ?? address.host;
