@@ -42,7 +42,7 @@ export default defineLab({
       title: 'Followers join and leave',
       hints: [
         'A follower that joins now will receive a COMMIT for every outstanding proposal. What does it need first?',
-        'A follower that disconnects may return with an empty disk. Can you still count its ACKs?',
+        'A follower that disconnects may return with an empty disk, or be told to truncate its log. Can you still count its ACKs?',
         'Send a PROPOSAL for each outstanding transaction, oldest first. On a disconnect, delete the entry in `ackedZxids`.',
       ],
     },

@@ -27,7 +27,7 @@ export default defineLab({
         'Use a loop: list the queue with `this.listContenders(signal)`, ask `lockSpec.blocker(names, ownName)`, set a watch on that node with `getData`, wait, and start over. `NoNode` means that the blocker has already left. Any event uses up the watch, not only a deletion.',
         'A call to `this.wake()` means that you should check again. Assign the `resolve` function of a promise to it before you list the queue, so that no event between the read and the wait is missed. A watch should wake only the wait that it was set for.',
         'Every request can fail with a connection loss or be aborted, so wrap it in `withRetry(client, run, signal)` and pass it the signal. The signal may also be aborted while you are waiting only for a watch, and that must wake you too.',
-        "A read-only server also answers reads, from a tree that may be stale. If there is no blocker but `client.status` is not `connected`, wait with `client.until('connected', { signal })` and list the queue again.",
+        "A read-only server also answers reads, from a tree that may be stale or hold uncommitted writes. If there is no blocker but `client.status` is not `connected`, wait with `client.until('connected', { signal })` and list the queue again.",
       ],
     },
     {
