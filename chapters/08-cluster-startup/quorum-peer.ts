@@ -69,6 +69,8 @@ export class QuorumPeer implements ElectingPeer {
   readonly stepDown: StepDown;
   /** When each member last voted from its configured address. It helps a leader tell apart two servers with one ID. */
   readonly lastVerifiedVotesMs = new Map<ServerId, number>();
+  /** The epoch in each voter's last vote. It helps a leader notice that a server has data that its quorum has lost. */
+  readonly lastVotedEpochs = new Map<ServerId, bigint>();
 
   private readonly options: QuorumPeerOptions;
   private readonly stateMachine: PeerStateMachine;
@@ -261,6 +263,7 @@ export class QuorumPeer implements ElectingPeer {
       metrics,
       configurationStore: this.reconfiguration.store,
       lastVerifiedVotesMs: this.lastVerifiedVotesMs,
+      lastVotedEpochs: this.lastVotedEpochs,
       fourLetterWords: this.options.words ?? new Map(),
       restore: this.memberRestore.pending,
       stopServing: () => {

@@ -1,6 +1,7 @@
 /**
  * Read-only mode. A member that cannot find a leader for a while is probably partitioned. With `readonlymode.enabled`,
- * it serves possibly stale reads to clients that allow it, until it finds a leader.
+ * it serves possibly stale reads to clients that allow it, until it finds a leader. Its tree reflects its whole log, so
+ * they can also see a write that never commits.
  *
  * @apache server.quorum.ReadOnlyZooKeeperServer
  */

@@ -36,6 +36,8 @@ export interface ElectingPeer {
   processNewerConfig?(config: string): void;
   /** Like `processNewerConfig`, for a proposed configuration that makes this server or another candidate a voter. */
   processProposedConfig?(config: string): void;
+  /** The election records here the epoch in the vote of each looking voter that it replies to. */
+  readonly lastVotedEpochs?: Map<ServerId, bigint>;
   /** True if the server stepped down voluntarily and must be reelected, so every voter has to receive its vote. */
   readonly seeksReelection?: boolean;
   /** Whether the server stepped down because it did not hear from a quorum, so it may be unable to receive. */

@@ -237,7 +237,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const ownVote = this.attempt?.round.vote ?? peer.currentVote;
     if (ownVote === null || !electorate.mayReply(ownVote.state, config)) return;
     if (!this.shouldReply(ownVote, received, electorate.isVoter(sender))) return;
-    this.extensions.onReply(sender, ownVote);
+    this.extensions.onReply(sender, received, ownVote);
     this.reporter.replied(sender, ownVote);
     this.sendNotification(sender, ownVote);
   }

@@ -68,7 +68,7 @@ export class Leader implements Role, LearnerMaster {
       onFailure: (error) => this.leadership.fail(error),
     });
     this.adminChanges = new AdminChanges(member);
-    this.laterEpoch = new LaterEpochCheck(member.epochs, this.leadership);
+    this.laterEpoch = new LaterEpochCheck(member, this.leadership);
   }
 
   async run(): Promise<void> {

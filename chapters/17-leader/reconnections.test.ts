@@ -81,3 +81,29 @@ test('an observer that has accepted a later epoch rejoins, although it prefers f
   await zoo.simulation.runUntil(() => zoo.members.every(isServing), { withinMs: 60_000 });
   expect(zoo.members.map(({ peer }) => peer?.epochs.current)).toEqual([4n, 4n, 4n, 4n]);
 });
+
+test('a server with the last copy of the data stays out of an ensemble that has lost its disks', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1 });
+  const { simulation } = zoo;
+  const [one, two, survivor] = [1, 2, 3].map((id) => zoo.member(id)) as [
+    SimulatedMember,
+    SimulatedMember,
+    SimulatedMember,
+  ];
+  for (const path of ['/first', '/second']) {
+    await zoo.settle(zoo.startAll());
+    await zoo.settle((await zoo.settle(zoo.connect('client', { to: 3 }))).create(path));
+    simulation.machine('client').kill();
+    simulation.machine('client').restart();
+    for (const member of zoo.members) member.kill();
+  }
+  for (const member of [one, two]) {
+    member.machine.disk.replace();
+    await zoo.settle(member.start());
+  }
+  await simulation.runUntil(() => one.peer?.report.isServing === true);
+  await zoo.settle(survivor.start());
+  await simulation.runFor(30_000);
+  expect(zoo.members.map(({ peer }) => peer?.epochs.accepted)).toEqual([1n, 1n, 2n]);
+  expect(survivor.peer?.database.tree.get('/second')).toBeDefined();
+});

@@ -129,8 +129,9 @@ export class ElectionExtensions<A extends Attempt> {
   }
 
   /** A new leader may stop waiting for its followers if a server that elected it is looking again. */
-  onReply(sender: ServerId, ownVote: Vote): void {
-    const { peer } = this.election;
+  onReply(sender: ServerId, received: Vote, ownVote: Vote): void {
+    const { peer, electorate } = this.election;
+    if (electorate.isVoter(sender)) peer.lastVotedEpochs?.set(sender, received.peerEpoch);
     if (ownVote.state === 'leading' && this.lastElection?.votes.get(sender)?.leader === peer.id)
       peer.onVoterLooking?.(sender);
   }

@@ -50,6 +50,8 @@ export interface EnsembleMember {
   readonly restore: EnsembleRestore | null;
   /** When the server at each member's configured address last sent an election message, in monotonic milliseconds. */
   readonly lastVerifiedVotesMs?: ReadonlyMap<ServerId, number>;
+  /** The current epoch of the candidate that each voter last voted for, which is at least the voter's own. */
+  readonly lastVotedEpochs?: ReadonlyMap<ServerId, bigint>;
   /** Disconnects all clients and refuses new ones. */
   stopServing(): void;
   /** This server has synchronized with a quorum in this epoch. Its vote reports the epoch from here on. */
