@@ -240,6 +240,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.server.processConnectRequest(this, request);
   }
 
+  /** Frames that have arrived meanwhile wait for the end of the batch, because the caller is in the middle of a commit. */
   finishSessionInit(session: Session): void {
     if (this.isClosing) return;
     this.isAwaitingHandshake = false;
@@ -247,7 +248,6 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     // Unlike the handshake, requests have to wait while the server is short of memory for them.
     this.parser.budget = this.server.limits?.requestBudget ?? null;
     this.writeConnectResponse(session);
-    this.resumeIfReady();
   }
 
   /** Tells the client that its session has expired. Also sent if the session password is wrong. */

@@ -91,12 +91,12 @@ describe("a late write does not overwrite the session's later one", () => {
     const { simulation } = zoo;
     const first = await zoo.settle(zoo.connect('first', { to: 1 }));
     const releaseLateWrite = simulation.network.stallConnections('first', 'zoo1');
+    const releaseReply = simulation.network.stallConnections('zoo3', 'zoo1');
     first.setData('/x', 'first').catch(() => {});
     const second = await zoo.settle(resume(zoo, first, 'second', 2));
     await zoo.settle(second.setData('/x', 'second'));
     simulation.machine('second').kill();
 
-    const releaseReply = simulation.network.stallConnections('zoo3', 'zoo1');
     const third = resume(zoo, first, 'third', 1);
     expect(first.state).toBe('SyncConnected');
     // The first process must not reconnect and take the session back.
@@ -182,5 +182,62 @@ describe('when a session moves from an observer to its master', () => {
     await zoo.settle(client.setData('/x', 'written').catch(() => {}));
     await simulation.runFor(5000);
     expect(zoo.transcript.text()).not.toMatch(/stopped (following|leading)/);
+  });
+});
+
+// The first process is still connected. Its create /x (xid 1), which exists, is delayed on the way to the leader.
+test.each([
+  ['a follower', {}, [1, 2, 3], 1, 3],
+  ['an observer', { observers: 1 }, [2, 3, 4], 4, 3],
+  ["a follower's observer", { observers: 1, peer: { observerMasterPort: 2191 } }, [2, 3, 4], 4, 2],
+])('%s does not answer a late write with the result from the new connection', async (_, options, ids, id, masterId) => {
+  const zoo = await start(options, ids);
+  const first = await zoo.settle(zoo.connect('first', { to: id }));
+  zoo.simulation.network.stallConnections(`zoo${id}`, `zoo${masterId}`);
+  const lateWrite = first.create('/x').catch((error) => error.message);
+  await zoo.simulation.runFor(50);
+  const second = await zoo.settle(resume(zoo, first, 'second', 3));
+  await zoo.settle(second.create('/other'));
+  expect(await zoo.settle(lateWrite)).toMatch('ConnectionLoss');
+});
+
+describe.each([
+  ['a follower', 2],
+  ['the leader', 3],
+])('when a session moves to %s', (_, to) => {
+  test('a read sees the uncommitted write from its last connection', async () => {
+    const zoo = await start();
+    const first = await zoo.settle(zoo.connect('first', { to: 1 }));
+    for (const { machine } of zoo.members) machine.stallDisk(1000);
+    first.setData('/x', 'first').catch(() => {});
+    await zoo.simulation.runFor(50);
+    zoo.simulation.machine('first').kill();
+    const second = await zoo.settle(resume(zoo, first, 'second', to));
+    expect(String((await zoo.settle(second.getData('/x'))).data)).toBe('first');
+  });
+
+  test("the previous server's report does not bring back the previous timeout", async () => {
+    const zoo = await start();
+    const first = await zoo.settle(zoo.connect('first', { to: 1, sessionTimeoutMs: 4000 }));
+    await zoo.settle(first.exists('/x'));
+    zoo.simulation.machine('first').kill();
+    const session = { id: first.sessionId, password: first.sessionPassword };
+    await zoo.settle(zoo.connect('second', { to, session, sessionTimeoutMs: 40_000 }));
+    zoo.simulation.machine('second').kill();
+    await zoo.simulation.runFor(30_000);
+    expect(zoo.leader?.peer?.database.sessionTimeoutsMs.has(session.id)).toBe(true);
+  });
+
+  test('a late closeSession disconnects the client', async () => {
+    const zoo = await start();
+    const first = await zoo.settle(zoo.connect('first', { to: 1 }));
+    const releaseClose = zoo.simulation.network.stallConnections('zoo1', 'zoo3');
+    first.close().catch(() => {});
+    await zoo.simulation.runFor(50);
+    zoo.simulation.machine('first').kill();
+    const second = await zoo.settle(resume(zoo, first, 'second', to));
+    releaseClose();
+    await zoo.simulation.runFor(3000);
+    expect(second.state).toBe('Expired');
   });
 });

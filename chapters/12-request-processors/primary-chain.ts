@@ -49,14 +49,14 @@ export interface PrimaryChainDependencies {
   readonly report?: () => RoleReport;
   /** Calls back once this server is known to have every acknowledged write. Default: it always has. */
   readonly readBarrier?: (callback: () => void) => void;
+  /** Resumes a session that may have uncommitted writes from another server. Default: there is no other server. */
+  readonly revalidate?: RequestChain['resume'];
   /** The time up to which the activity of all clients is known. Default: now, since they all connect to this server. */
   readonly expiryHorizonMs?: (nowMs: number) => number;
   /** Validates a membership change. Default: reconfiguration is disabled. */
   readonly reconfigure?: PrimaryState['reconfigure'];
   /** Creates a processor that writes pass through before `prep`. Default: none. */
   readonly beforePrep?: (prep: RequestProcessor) => RequestProcessor;
-  /** Runs a task behind the writes that wait in that processor. Default: immediately. */
-  readonly runInOrder?: (task: () => void) => void;
   /** Creates the processors between `prep` and `final`. */
   readonly next: (final: RequestProcessor) => RequestProcessor;
 }
@@ -155,10 +155,12 @@ export class PrimaryChain implements RequestChain {
   }
 
   resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
-    const { serverId, runInOrder = (task) => task() } = this.dependencies;
-    // An earlier write is judged by the owner that the session had when the write arrived.
-    runInOrder(() => this.setOwner(session, timeoutMs, serverId));
-    callback(true);
+    const { serverId, revalidate } = this.dependencies;
+    if (revalidate) revalidate(session, timeoutMs, callback);
+    else {
+      this.onSessionMoved(session, timeoutMs, serverId);
+      callback(true);
+    }
   }
 
   confirmExpiry(id: SessionId, callback: () => void): void {
@@ -167,16 +169,12 @@ export class PrimaryChain implements RequestChain {
     else callback();
   }
 
-  /** The session's client has reconnected to another server, which is revalidating the session. */
+  /** The session's client has reconnected, to this server or another. */
   onSessionMoved(session: Session, timeoutMs: number, to: bigint): void {
-    this.setOwner(session, timeoutMs, to);
-    this.dependencies.owner.closeSessionConnection(session.id);
-  }
-
-  private setOwner(session: Session, timeoutMs: number, owner: bigint): void {
     session.timeoutMs = timeoutMs;
-    session.owner = owner;
+    session.owner = to;
     this.sessions.touch(session);
+    this.dependencies.owner.closeSessionConnection(session.id);
   }
 
   touch(session: Session): void {

@@ -58,6 +58,8 @@ export class LeaderBroadcast implements Broadcast {
       leadership,
       expiryHorizonMs: (nowMs) => this.pingRounds.expiryHorizonMs(nowMs, learners.syncedIds),
       onCommit: () => this.throttle.onCommit(),
+      onSessionMoving: ({ id, owner }) =>
+        learners.notifyMove(this.server.proposals.pingZxid, id, (learner) => learner.id === owner),
     });
     this.throttle = new LearnerThrottle(clock, this.timeouts, this.server.backlog, this);
     this.health = new LeaderHealth(member, learners, this.server, leadership);

@@ -16,7 +16,7 @@ import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-ser
 import { epochZxid } from '#29-zab/quorum-packets.js';
 
 interface LeaderHooks
-  extends Pick<PrimaryChainDependencies, 'readBarrier' | 'runInOrder' | 'report' | 'expiryHorizonMs'> {
+  extends Pick<PrimaryChainDependencies, 'readBarrier' | 'revalidate' | 'report' | 'expiryHorizonMs'> {
   readonly propose: (request: Request) => void;
   readonly reconfig: ReconfigCoordinator | null;
   readonly onFailure: (error: unknown) => void;

@@ -12,6 +12,7 @@ import { invariant } from '#00-introduction/invariant.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction } from '#06-network-protocol/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { PrimaryChain } from '#12-request-processors/primary-chain.js';
 import type { Request } from '#12-request-processors/request.js';
@@ -52,6 +53,8 @@ export interface LeaderZooKeeperServerDependencies {
   /** The time up to which the learners have reported the activity of their clients, and so sessions may be expired. */
   readonly expiryHorizonMs: (nowMs: number) => number;
   readonly onCommit?: () => void;
+  /** Called while the session still has its previous owner. */
+  readonly onSessionMoving?: (session: Session) => void;
   /** Lets the capstone lab substitute its own broadcast. */
   readonly createProposals?: (sink: ProposalSink<Proposal>) => Proposals<Proposal>;
 }
@@ -96,7 +99,7 @@ export class LeaderZooKeeperServer {
     const { zkServer, chain, finalProcessor } = setupRequestProcessors(member, epoch, {
       propose: (request) => this.propose(request),
       readBarrier: (callback) => this.readBarrier(callback),
-      runInOrder: (task) => this.runInOrder(task),
+      revalidate: (session, timeoutMs, callback) => this.moveSession(session, timeoutMs, member.id, callback),
       report: () => this.stats.report(learners.synced, learners.observerStats, this.proposals.pendingSyncCount),
       // No session expires while requests wait at the gate, because they would fail before its close is proposed.
       expiryHorizonMs: (nowMs) => (this.reconfig?.gate?.isHolding ? 0 : dependencies.expiryHorizonMs(nowMs)),
@@ -127,6 +130,8 @@ export class LeaderZooKeeperServer {
   submitLearnerRequest(learnerId: ServerId, packet: RequestPacket): void {
     const request = decodeLearnerRequest(this.dependencies.member, this.chain.sessions, learnerId, packet);
     this.backlog.onForwarded(request);
+    // A late closeSession is accepted, although its client may be connected here by now.
+    if (request.operation.session === 'ends') this.zkServer.closeSessionConnection(request.session.id);
     this.chain.submit(request);
   }
 
@@ -200,24 +205,16 @@ export class LeaderZooKeeperServer {
 
   // ------------------------------------------------------------------------ sessions, which only the leader expires
 
-  /** Extends the sessions that a learner reports as active. */
+  /** Extends the sessions that a learner reports as active. It may report a timeout that was renegotiated since. */
   touchSessions(activeSessions: Iterable<SessionTimeout>): void {
     const { sessions } = this.chain;
-    for (const { id, timeoutMs } of activeSessions) {
+    for (const { id } of activeSessions) {
       const session = sessions.get(id);
-      if (!session) continue;
-      session.timeoutMs = timeoutMs;
-      sessions.touch(session);
+      if (session) sessions.touch(session);
     }
   }
 
-  /**
-   * Moves a session to the learner to which its client has reconnected, and replies whether it is still open.
-   *
-   * In Zoowalk the reply waits like a `sync`. An expiry is final only once it is committed, and a deposed leader may not
-   * know the session at all. And the learner could mistake an uncommitted write from the client's last connection for a
-   * new one, because a client may start its xids over.
-   */
+  /** Moves a session to the learner to which its client has reconnected, and replies whether it is still open. */
   revalidateSession(
     learnerId: ServerId,
     { sessionId, timeoutMs }: RevalidatePacket,
@@ -225,13 +222,29 @@ export class LeaderZooKeeperServer {
   ): void {
     // If the session is closing, this submits its close ahead of the reply.
     const session = this.chain.findSession(sessionId);
+    this.moveSession(session, timeoutMs, learnerId, (isOpen) => reply(encodeRevalidateResult({ sessionId, isOpen })));
+  }
+
+  /**
+   * In Zoowalk the answer waits like a `sync`. An expiry is final only once it is committed, and a deposed leader may not
+   * know the session at all. And a write from the client's last connection may be uncommitted: a read would overtake it,
+   * and a learner could mistake it for a new one, because a client may start its xids over.
+   */
+  private moveSession(
+    session: Session | undefined,
+    timeoutMs: number,
+    to: ServerId,
+    answer: (isOpen: boolean) => void,
+  ): void {
     this.runInOrder(() => {
       const isOpen = session !== undefined && !session.isClosing;
-      if (isOpen) this.chain.onSessionMoved(session, timeoutMs, learnerId);
-      const answer = (): void => reply(encodeRevalidateResult({ sessionId, isOpen }));
+      if (isOpen) {
+        this.dependencies.onSessionMoving?.(session);
+        this.chain.onSessionMoved(session, timeoutMs, to);
+      }
       const isIdle = this.lastCommittedZxid === this.lastProposedZxid && this.proposals.pendingSyncCount === 0;
-      if (isOpen && isIdle) answer();
-      else this.startReadBarrier(answer);
+      if (isOpen && isIdle) answer(true);
+      else this.startReadBarrier(() => answer(isOpen));
     });
   }
 }

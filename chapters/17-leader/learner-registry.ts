@@ -7,7 +7,7 @@
 
 import { invariant } from '#00-introduction/invariant.js';
 import type { Connection } from '#00-introduction/world.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
+import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import type { LearnerStats } from '#12-request-processors/request-chain.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { LearnerAdmission, replacedError } from '#17-leader/health/learner-admission.js';
@@ -164,5 +164,14 @@ export class LearnerRegistry implements LearnerSet {
   ping(zxid: Zxid): void {
     const packet = encodePacket({ type: PacketType.ping, zxid });
     for (const { channel } of this.synced) channel.send(packet);
+  }
+
+  /**
+   * Zoowalk only. Has learners close a session's previous connection. They match commits by session and xid, and could
+   * otherwise answer a late write on it with the result of a write from the new connection.
+   */
+  notifyMove(zxid: Zxid, movedSession: SessionId, isAffected: (learner: LearnerProgress) => boolean): void {
+    const packet = encodePacket({ type: PacketType.ping, zxid, movedSession });
+    for (const learner of this.synced) if (isAffected(learner)) learner.channel.send(packet);
   }
 }

@@ -1,4 +1,5 @@
 /** Learners that return to the leader with a log or a promise from before a crash. */
+import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
@@ -106,4 +107,23 @@ test('a server with the last copy of the data stays out of an ensemble that has 
   await simulation.runFor(30_000);
   expect(zoo.members.map(({ peer }) => peer?.epochs.accepted)).toEqual([1n, 1n, 2n]);
   expect(survivor.peer?.database.tree.get('/second')).toBeDefined();
+});
+
+test('a leader that is a quorum by itself answers a sync that arrives together with the handshake', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1, participants: 1, observers: 1 });
+  await zoo.settle(zoo.startAll());
+  await zoo.simulation.runUntil(() => zoo.members.every(isServing));
+  const handshake = `0000002d ${'00'.repeat(12)} 00002710 ${'00'.repeat(8)} 00000010 ${'00'.repeat(17)}`;
+  const sync = '0000000d 00000001 00000009 00000001 2f';
+  const { network } = zoo.simulation.machine('client').world;
+  let received = '';
+  const data = (chunk: Buffer) => {
+    received += chunk.toString('hex');
+  };
+  const connection = network.connect({ host: 'zoo1', port: 2181 }, { data, closed() {} });
+  connection.write(Buffer.from(`${handshake}${sync}`.replaceAll(' ', ''), 'hex'));
+  await zoo.simulation.runFor(1000);
+  expect(zoo.failure).toBeNull();
+  // The reply ends with no error and the path.
+  expect(received).toMatch(/00000000000000012f$/);
 });

@@ -17,6 +17,7 @@ import {
   type InformAndActivatePacket,
   type InformPacket,
   PacketType,
+  type PingPacket,
   type RevalidateReplyPacket,
   type SyncPacket,
 } from '#29-zab/quorum-packets.js';
@@ -28,6 +29,7 @@ export interface ObserverRelay {
   onLocalRequest(packet: Uint8Array): void;
   /** Forwards a reply from the leader if it is for an observer. @returns whether it was */
   relayReply(reply: SyncPacket | RevalidateReplyPacket): boolean;
+  onPing(packet: PingPacket): void;
   /** Called after a committed transaction has been applied here. */
   onCommit(txn: LoggedTxn): void;
   stop(): Promise<void>;
@@ -72,6 +74,7 @@ class Follower implements LearnerRole {
         this.commit(packet.zxid);
         return;
       case PacketType.ping:
+        this.observerRelay?.onPing(packet);
         channel.send(encodePacket({ ...packet, sessions: chain.drainTouchedSessions() }));
         return;
       case PacketType.revalidate:

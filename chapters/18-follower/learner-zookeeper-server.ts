@@ -14,6 +14,7 @@ import type { LearnerBehavior, LearnerRole } from '#18-follower/learner-role.js'
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { LogStalledError, MemberLog } from '#29-zab/member/member-log.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
+import { decodeMovedSession } from '#29-zab/packet-codec.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 
 const TXN_HEADER_BYTES = 32;
@@ -67,6 +68,13 @@ export class LearnerZooKeeperServer {
     this.zkServer.start();
   }
 
+  processPacket(record: QuorumPacket): void {
+    const { movedSession } = decodeMovedSession(record.type === PacketType.ping ? record.data : null);
+    if (movedSession !== undefined) this.zkServer.closeSessionConnection(movedSession);
+    this.role.processPacket(record);
+    this.recordMetrics(record);
+  }
+
   /** Called after the last packet that has arrived so far. @throws {ChannelError | LogStalledError} if the role must end */
   onBatchDone(): void {
     const { zkServer, log } = this;
@@ -91,8 +99,7 @@ export class LearnerZooKeeperServer {
     if (stallReason !== null) throw new LogStalledError(stallReason);
   }
 
-  /** Called after the role has processed the packet. */
-  recordMetrics({ type, data }: QuorumPacket): void {
+  private recordMetrics({ type, data }: QuorumPacket): void {
     const { metrics, world } = this.member;
     if (type === PacketType.proposal) {
       metrics.proposalsReceived++;

@@ -41,6 +41,7 @@ import {
   type LearnerInfoPacket,
   type LearnerPacket,
   PacketType,
+  type PingPacket,
   type RevalidateReplyPacket,
   type SyncPacket,
 } from '#29-zab/quorum-packets.js';
@@ -220,6 +221,10 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
     const requester = (reply.type === PacketType.sync ? sync : revalidate).shift();
     requester?.channel.send(encodePacket(reply));
     return Boolean(requester);
+  }
+
+  onPing({ zxid, movedSession }: PingPacket): void {
+    if (movedSession !== undefined) this.observers.notifyMove(zxid, movedSession, () => true);
   }
 
   /** Writes need no tracking: a transaction names its session and xid. */

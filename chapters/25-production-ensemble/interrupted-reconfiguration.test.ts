@@ -177,3 +177,63 @@ describe('a leader that is a quorum by itself', () => {
     expect(await zoo.settle(reply)).toBe('unacknowledged');
   });
 });
+
+// Server 4 follows without a vote. Server 2 is down, and 1 is cut off, so /x cannot commit. The leader is asked to add 4,
+// which misses that proposal. It dies as soon as server 2 has synchronized with it and learned of the proposal.
+test.each([
+  ['has', false],
+  ['lacks', true],
+])('a reconfig neither overtakes an earlier write that the joiner %s, nor stops elections', async (_, isCutOff) => {
+  const { zoo, operator } = await start({ participants: 4 });
+  const { simulation } = zoo;
+  const { network } = simulation;
+  await zoo.settle(operator.reconfigure({ leaving: ['4'] }));
+  await simulation.runFor(5000);
+  await zoo.settle(zoo.member(2).stop());
+  network.partition('zoo3', 'zoo1');
+  if (isCutOff) network.partition('zoo3', 'zoo4');
+  operator.create('/x').catch(() => {});
+  await simulation.runFor(200);
+  network.partition('zoo3', 'zoo4');
+  operator.reconfigure({ joining: [line(4)] }).catch(() => {});
+  await simulation.runFor(200);
+  await zoo.settle(zoo.member(2).start());
+  await simulation.runUntil(() => hasProposal(zoo.member(2)));
+  zoo.member(3).crash();
+
+  await simulation.runFor(30_000);
+  await untilServing(zoo, [1, 2]);
+  expect(zoo.leader?.peer?.database.tree.get('/x')).toBeDefined();
+});
+
+// Only server 2 logs a reconfig. Server 3, which has no log, starts an epoch and sends 2 a snapshot. Server 2 withdraws
+// the proposal, and both lose power. Server 2 then leads, and must not have the reconfig in its log only.
+test('a proposal is not withdrawn before the snapshot has replaced the log that holds it', async () => {
+  const { zoo, operator } = await start({}, 2);
+  const { simulation } = zoo;
+  const { network } = simulation;
+  const [one, two, three] = zoo.members as [SimulatedMember, SimulatedMember, SimulatedMember];
+  await zoo.settle(three.stop());
+  three.machine.disk.replace();
+  await zoo.settle(Promise.all(Array.from({ length: 50 }, (_, i) => operator.create(`/n${i}`, 'x'.repeat(50_000)))));
+  await zoo.settle(three.start());
+  await simulation.runFor(3000);
+  for (const name of ['zoo1', 'zoo3']) network.partition('zoo2', name);
+  operator.reconfigure({ joining: [line(4, 'observer')] }).catch(() => {});
+  await simulation.runFor(1000);
+  two.crash();
+  await simulation.runUntil(() => three.peer?.epochs.current === 2n);
+  network.heal();
+  network.partition('zoo3', 'zoo1');
+  await zoo.settle(two.start());
+  await simulation.runUntil(() => !hasProposal(two) && two.peer?.member.configurationStore.pending === null);
+  two.crash();
+  three.crash();
+  await zoo.settle(two.start());
+  await simulation.runUntil(() => isServing(one) && isServing(two));
+  network.heal();
+  await zoo.settle(three.start());
+
+  await untilServing(zoo, [1, 2, 3]);
+  expect(new Set(zoo.members.map(({ peer }) => peer?.membership.committed.version)).size).toBe(1);
+});

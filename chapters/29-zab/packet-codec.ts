@@ -25,6 +25,7 @@ import {
   type LearnerPacket,
   NO_PACKET_ZXID,
   PacketType,
+  type PingPacket,
   PROTOCOL_VERSION,
   packetName,
   type RequestPacket,
@@ -90,7 +91,7 @@ export function encodePacket(packet: ZabPacket): Buffer {
       return encodeRecord(type, txn.zxid, Buffer.concat([encodeLong(designatedLeaderId), txn.bytes]));
     }
     case PacketType.ping:
-      return encodeRecord(type, packet.zxid, 'sessions' in packet ? packet.sessions : null);
+      return encodeRecord(type, packet.zxid, 'sessions' in packet ? packet.sessions : encodeMovedSession(packet));
     case PacketType.revalidate: {
       const data =
         'result' in packet ? packet.result : encodeSessions([{ id: packet.sessionId, timeoutMs: packet.timeoutMs }]);
@@ -202,7 +203,7 @@ function decodeFromLeader(record: QuorumPacket): LeaderPacket {
     case PacketType.trunc:
     case PacketType.commit:
     case PacketType.ping:
-      return { type, zxid: packetZxid };
+      return { type, zxid: packetZxid, ...decodeMovedSession(data) };
     case PacketType.newLeader:
       // Apache's learners also treat a payload of one byte as no configuration.
       return { type, epoch: epochOf(packetZxid), configuration: data && data.length > 1 ? data.toString() : null };
@@ -332,6 +333,12 @@ const decodeSession = (data: Buffer, offset: number): SessionTimeout => ({
   id: sessionId(data.readBigInt64BE(offset)),
   timeoutMs: data.readInt32BE(offset + 8),
 });
+
+const encodeMovedSession = ({ movedSession: id }: PingPacket): Buffer | null =>
+  id === undefined ? null : encodeSessions([{ id, timeoutMs: 0 }]);
+
+export const decodeMovedSession = (data: Buffer | null): Pick<PingPacket, 'movedSession'> =>
+  data?.length === SESSION_BYTES ? { movedSession: decodeSession(data, 0).id } : {};
 
 export interface RevalidateResult {
   readonly sessionId: SessionId;

@@ -224,6 +224,8 @@ export interface PingPacket {
   readonly type: typeof PacketType.ping;
   /** The last proposed zxid, or the heartbeat id of a pending `sync` (see `Proposals.readBarrier`). */
   readonly zxid: Zxid;
+  /** Zoowalk only: a session that has been resumed on a new connection. Apache's learners ignore a PING's data. */
+  readonly movedSession?: SessionId;
 }
 
 /** Learner to leader: the reply to a PING, or a progress report during synchronization. */

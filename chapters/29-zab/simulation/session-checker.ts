@@ -5,6 +5,7 @@
  * - `no-acknowledged-write-is-lost`: an acknowledged write is committed, with the zxid in its reply.
  * - `replies-belong-to-their-requests`: that transaction came from this request, and not from another with the same xid.
  * - `writes-commit-in-the-order-sent`: FIFO client order, across connections, and for unanswered writes too.
+ * - `reads-follow-earlier-writes`: the same order for a read, even if it is sent on a new connection.
  * - `writes-are-linearizable`: a write that is sent after another was acknowledged, to any client, commits after it.
  * - `reads-return-committed-data`: a read returns the znode as of the zxid in its reply.
  * - `read-your-writes` and `monotonic-reads`, even after it moves to another server.

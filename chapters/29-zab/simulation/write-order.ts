@@ -2,13 +2,13 @@
  * Matches committed transactions with the requests that clients sent. A session and an xid do not identify a request,
  * because a client may restart its xids on every connection, so the data is compared too.
  */
-import type { ConnectResponse } from '#05-jute/records/proto.js';
-import { hex, type SessionId } from '#06-network-protocol/ids.js';
+import type { ConnectResponse, ReplyHeader } from '#05-jute/records/proto.js';
+import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
 import type { CommittedHistory } from '#29-zab/simulation/committed-history.js';
 import type { Violation } from '#29-zab/simulation/zab-checker.js';
-import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
+import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 
 /** Whether a request can have produced a transaction. One that failed has no data, and a reconfig has other data. */
 export function isResultOf({ body }: Transaction, request: object | null): boolean {
@@ -24,7 +24,7 @@ function dataIn(record: object | null): string {
   return steps?.[0] ? dataIn(steps[0].record) : String(data ?? '');
 }
 
-/** Checks that each session's successful transactions are a subsequence of its requests. */
+/** Checks that each session's successful transactions are a subsequence of its requests, and that no read overtakes one. */
 export function checkWriteOrder(entries: readonly TranscriptEntry[], history: CommittedHistory): Violation | null {
   const requests = requestsBySession(entries);
   for (const transaction of history) {
@@ -32,30 +32,46 @@ export function checkWriteOrder(entries: readonly TranscriptEntry[], history: Co
     const remaining = requests.get(clientId);
     // The server's own transactions have the cxid 0.
     if (remaining === undefined || cxid === 0 || hasFailed(transaction.body)) continue;
-    const index = remaining.findIndex(
-      ({ packet: { details } }) => details.header?.xid === cxid && isResultOf(transaction, details.record),
-    );
-    if (index === -1) {
-      const write = `xid ${cxid} of session 0x${hex(clientId)} ("${dataIn(transaction.body.record).trimEnd()}")`;
-      const details = `${write} commits as 0x${hex(zxid)}, after a write that the session sent later`;
-      return { invariant: 'writes-commit-in-the-order-sent', details };
-    }
+    const index = remaining.findIndex(({ xid, record }) => xid === cxid && isResultOf(transaction, record));
     remaining.splice(0, index + 1);
+    const nextReplyZxid = remaining.find(({ replyZxid }) => replyZxid > NO_ZXID)?.replyZxid ?? zxid;
+    if (index !== -1 && nextReplyZxid >= zxid) continue;
+    const write = `xid ${cxid} of session 0x${hex(clientId)} ("${dataIn(transaction.body.record).trimEnd()}")`;
+    const details = `${write} commits as 0x${hex(zxid)}, after a request that the session sent later`;
+    return { invariant: index === -1 ? 'writes-commit-in-the-order-sent' : 'reads-follow-earlier-writes', details };
   }
   return null;
 }
 
-function requestsBySession(entries: readonly TranscriptEntry[]): Map<SessionId, PacketEntry[]> {
-  const bySession = new Map<SessionId, PacketEntry[]>();
-  const byConnection = new Map<number, PacketEntry[]>();
+interface SentRequest {
+  readonly xid: number;
+  readonly record: object | null;
+  /** `NO_ZXID` if it got no reply. */
+  replyZxid: Zxid;
+}
+
+/** Leaves out pings, and the connections to read-only servers. */
+function requestsBySession(entries: readonly TranscriptEntry[]): Map<SessionId, SentRequest[]> {
+  const bySession = new Map<SessionId, SentRequest[]>();
+  const byConnection = new Map<number, SentRequest[]>();
+  const byXid = new Map<string, SentRequest>();
   for (const entry of entries) {
     if (entry.kind !== 'packet') continue;
-    if (entry.packet.kind === 'request') byConnection.get(entry.connection)?.push(entry);
-    if (entry.packet.kind !== 'connectResponse') continue;
-    const { sessionId } = entry.packet.details.record as ConnectResponse;
-    const requests = bySession.get(sessionId) ?? [];
-    bySession.set(sessionId, requests);
-    byConnection.set(entry.connection, requests);
+    const { kind, details } = entry.packet;
+    const xid = details.header?.xid ?? 0;
+    if (kind === 'request' && xid > 0) {
+      const request = { xid, record: details.record, replyZxid: NO_ZXID };
+      byConnection.get(entry.connection)?.push(request);
+      byXid.set(`${entry.connection} ${xid}`, request);
+    } else if (kind === 'reply') {
+      const request = byXid.get(`${entry.connection} ${xid}`);
+      if (request) request.replyZxid = (details.header as ReplyHeader).zxid as Zxid;
+    } else if (kind === 'connectResponse' && !(details.record as ConnectResponse).readOnly) {
+      const { sessionId } = details.record as ConnectResponse;
+      const requests = bySession.get(sessionId) ?? [];
+      bySession.set(sessionId, requests);
+      byConnection.set(entry.connection, requests);
+    }
   }
   return bySession;
 }

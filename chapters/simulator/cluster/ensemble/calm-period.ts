@@ -3,14 +3,16 @@
  * server needs them all the time.
  *
  * - `a-healthy-ensemble-is-stable`: no role ends, and on every server a client's requests succeed and its session lasts.
- * - `silent-sessions-expire`, within a few ticks of their timeout.
+ * - `silent-sessions-expire`, within a few ticks of their timeout, and lose their connection.
+ * - `sessions-last-for-their-timeout`: the one that was negotiated last.
  */
-import { hex } from '#06-network-protocol/ids.js';
+import { hex, type SessionId } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Violation } from '#29-zab/simulation/zab-checker.js';
-import type { SimulatedEnsemble, ZooKeeper } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { SimulatedEnsemble, SimulatedMember, ZooKeeper } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const SESSION_TIMEOUT_MS = 4000;
+const LONG_TIMEOUT_MS = 10_000;
 /** Covers the rounding to a tick, a late report from a learner, and a slow disk. */
 const EXPIRY_DELAY_MS = 3000;
 const STABLE = 'a-healthy-ensemble-is-stable';
@@ -21,26 +23,42 @@ export async function checkCalmPeriod(zoo: SimulatedEnsemble): Promise<Violation
   const startMs = simulation.nowMs;
   const servers = zoo.members.filter(({ peer }) => peer !== null);
   const clients = await zoo
-    .settle(Promise.all(servers.map(({ id }) => useServer(zoo, Number(id)))))
+    .settle(Promise.all(servers.map(({ id }) => visitServer(zoo, Number(id)))))
     .catch((error: Error) => error);
   if (clients instanceof Error) return { invariant: STABLE, details: `a client failed: ${clients.message}` };
   const victim = simulation.random.integer(servers.length);
-  simulation.machine(`visitor${servers[victim]?.id}`).kill();
+  simulation.machine(`visitor${servers[victim]?.id}`).freeze(LONG_TIMEOUT_MS);
+  const movedId = await zoo.settle(moveSession(zoo, servers)).catch((error: Error) => error);
+  if (movedId instanceof Error) return { invariant: STABLE, details: `a session could not move: ${movedId.message}` };
   await simulation.runFor(SESSION_TIMEOUT_MS + EXPIRY_DELAY_MS);
+  if (!servers[0]?.peer?.database.sessionTimeoutsMs.has(movedId))
+    return { invariant: 'sessions-last-for-their-timeout', details: `session 0x${hex(movedId)} has expired` };
   for (const [index, { id, peer, events }] of servers.entries()) {
     const { sessionId } = clients[index] as ZooKeeper;
     const session = `session 0x${hex(sessionId)} on server ${id}`;
     if (events.some(({ atMs }) => atMs > startMs)) return { invariant: STABLE, details: `server ${id} lost its role` };
     const isOpen = peer?.database.sessionTimeoutsMs.has(sessionId);
-    if (index === victim && isOpen) return { invariant: 'silent-sessions-expire', details: `${session} is still open` };
+    const isConnected = peer?.server?.cnxns.connections.some((cnxn) => cnxn.session?.id === sessionId);
+    if (index === victim && (isOpen || isConnected))
+      return { invariant: 'silent-sessions-expire', details: `${session} is still open or connected` };
     if (index !== victim && !isOpen) return { invariant: STABLE, details: `${session} has expired` };
   }
   return null;
 }
 
+/** Opens a session, resumes it on a random server with a longer timeout, and falls silent. */
+async function moveSession(zoo: SimulatedEnsemble, servers: readonly SimulatedMember[]): Promise<SessionId> {
+  const { simulation } = zoo;
+  const pickServer = (): number => Number(servers[simulation.random.integer(servers.length)]?.id);
+  const { sessionId: id, sessionPassword: password } = await visitServer(zoo, pickServer(), 'leaver');
+  simulation.machine('leaver').kill();
+  await zoo.connect('heir', { to: pickServer(), session: { id, password }, sessionTimeoutMs: LONG_TIMEOUT_MS });
+  simulation.machine('heir').kill();
+  return id;
+}
+
 /** Opens a session, pipelines requests, and leaves an ephemeral node, which only a global session can own. */
-async function useServer(zoo: SimulatedEnsemble, id: number): Promise<ZooKeeper> {
-  const name = `visitor${id}`;
+async function visitServer(zoo: SimulatedEnsemble, id: number, name = `visitor${id}`): Promise<ZooKeeper> {
   const client = await zoo.connect(name, { to: id, sessionTimeoutMs: SESSION_TIMEOUT_MS });
   const path = `/${name}`;
   await Promise.all([
