@@ -8,9 +8,12 @@ import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { parseSeed } from '#testing/harness/option-parsers.node.js';
 import { formatMutation, instrument } from '../../labs/runner/verify/mutants.node.js';
-import type { Trial, TrialResult } from './worker.node.js';
+import type { TrialResult } from './worker.node.js';
 
 const BUNDLE = resolve('.scratch', 'sim-mutants', `${process.pid}.mjs`);
+/** Set before the files load, so that a mutant of a constant takes effect. */
+const STRYKER_STATE =
+  'globalThis.__stryker__ = { activeMutant: process.env.MUTANT, mutantCoverage: { static: {}, perTest: {} } };';
 /** A run takes about a second, so this one is in an endless loop. */
 const TRIAL_TIMEOUT_MS = 30_000;
 
@@ -18,7 +21,7 @@ const { sample, seeds, runs, only } = new Command('npm run sim:mutants --')
   .description(
     "Mutates the replication files of ARCHITECTURE.md's reading list, and lists the mutants that no seed exposes.",
   )
-  .option('--sample <number>', 'how many mutants to draw, always the same ones', parseSeed, 200)
+  .option('--sample <number>', 'how many mutants to draw', parseSeed, 200)
   .option('--seeds <number>', 'use the seeds from 1 to this one', parseSeed, 300)
   .option('--runs <number>', 'try a mutant with at most this many of the seeds that reach it', parseSeed, 40)
   .option('--only <ids...>', 'try only these mutants of the sample, by their numbers in the report')
@@ -36,58 +39,58 @@ await build({
   transform: { target: 'node20' },
   plugins: [{ name: 'mutants', load: (id) => files.find(({ name }) => name === id)?.content }],
   logLevel: 'silent',
-  output: { file: BUNDLE, banner: 'globalThis.__stryker__ = { mutantCoverage: { static: {}, perTest: {} } };' },
+  output: { file: BUNDLE, banner: STRYKER_STATE },
 });
 
-let worker: Worker | null = null;
+const startWorker = (mutantId = ''): Worker =>
+  new Worker(BUNDLE, { env: { MUTANT: mutantId }, execArgv: [], resourceLimits: { maxOldGenerationSizeMb: 2048 } });
 
-/** A worker that crashes or hangs has noticed the mutant too, and is replaced. */
-function tryOut(trial: Trial): Promise<TrialResult> {
-  const current = worker ?? new Worker(BUNDLE, { execArgv: [], resourceLimits: { maxOldGenerationSizeMb: 2048 } });
-  worker = current;
+/** A worker that crashes or hangs has noticed the mutant too. */
+function tryOut(worker: Worker, seed: number): Promise<TrialResult> {
   return new Promise((done) => {
     const finish = (result: TrialResult): void => {
       clearTimeout(timer);
-      current.removeAllListeners('message').removeAllListeners('error');
+      worker.removeAllListeners('message').removeAllListeners('error');
       done(result);
     };
-    const abort = (violated: string): void => {
-      worker = null;
-      void current.terminate();
-      finish({ violated, reached: [] });
-    };
-    const timer = setTimeout(() => abort('timeout'), TRIAL_TIMEOUT_MS);
-    current
+    const timer = setTimeout(() => finish({ violated: 'timeout', reached: [] }), TRIAL_TIMEOUT_MS);
+    worker
       .once('message', finish)
-      .once('error', ({ name }) => abort(name))
-      .postMessage(trial);
+      .once('error', ({ name }) => finish({ violated: name, reached: [] }))
+      .postMessage(seed);
   });
 }
 
 const progress = new ProgressLine();
 const seedsByMutant = new Map<string, number[]>();
+const original = startWorker();
 for (let seed = 1; seed <= seeds; seed++) {
   progress.show(`the original code, seed ${seed} of ${seeds}`);
-  const { violated, reached } = await tryOut({ mutant: undefined, seed });
+  const { violated, reached } = await tryOut(original, seed);
   if (violated !== null) throw new Error(`the original code violates ${violated}: npm run sim -- --seed ${seed}`);
   for (const id of reached) seedsByMutant.set(id, [...(seedsByMutant.get(id) ?? []), seed]);
 }
+await original.terminate();
 
-const random = new SeededRandom('mutants');
-const remaining = [...mutants];
-const drawn = mutants.slice(0, sample).flatMap(() => remaining.splice(random.integer(remaining.length), 1));
-const tried = drawn.filter(({ id }) => only?.includes(id) ?? true);
+// A mutant's rank depends only on its own text, so an edit elsewhere leaves it in the sample.
+const ranked = mutants.map((mutant) => {
+  const change = formatMutation(sources.get(mutant.fileName) ?? '', mutant);
+  return { mutant, change, rank: new SeededRandom(change).integer(2 ** 32) };
+});
+const drawn = ranked.sort((one, other) => one.rank - other.rank).slice(0, sample);
+const tried = drawn.filter(({ mutant }) => only?.includes(mutant.id) ?? true);
 let killed = 0;
-for (const [index, mutant] of tried.entries()) {
+for (const [index, { mutant, change }] of tried.entries()) {
   progress.show(`mutant ${index + 1} of ${tried.length}`);
   const reaching = (seedsByMutant.get(mutant.id) ?? []).slice(0, runs);
+  const worker = startWorker(mutant.id);
   let violated: string | null = null;
-  for (const seed of reaching) violated ??= (await tryOut({ mutant: mutant.id, seed })).violated;
+  for (const seed of reaching) violated ??= (await tryOut(worker, seed)).violated;
+  await worker.terminate();
   progress.clear();
   if (violated !== null) killed++;
   const place = `${relative('chapters', mutant.fileName)}:${mutant.location.start.line + 1}`;
   const verdict = violated === null ? `SURVIVES ${reaching.length} seeds` : `killed (${violated})`;
-  console.log(`${mutant.id} ${verdict} ${place}: ${formatMutation(sources.get(mutant.fileName) ?? '', mutant)}`);
+  console.log(`${mutant.id} ${verdict} ${place}: ${change}`);
 }
 console.log(`\nKilled: ${killed} of ${tried.length}, drawn from ${mutants.length} in ${sources.size} files.`);
-process.exit();

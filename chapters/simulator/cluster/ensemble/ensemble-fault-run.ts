@@ -27,7 +27,12 @@ import { ClientWorkload } from '#simulator/cluster/ensemble/client-workload.js';
 import { MAX_STALL_MS } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
 import { type EnsemblePlan, shrinkCandidates } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import { clientProfileOf, ensembleOptionsOf, leaveZxids } from '#simulator/cluster/ensemble/ensemble-setup.js';
+import {
+  clientProfileOf,
+  ensembleOptionsOf,
+  leaveZxids,
+  narrowBudget,
+} from '#simulator/cluster/ensemble/ensemble-setup.js';
 import { occurrenceAtClient, occurrenceInZab, occurrenceOnDisk } from '#simulator/cluster/ensemble/protocol-events.js';
 import { ReconfigNemesis } from '#simulator/cluster/ensemble/reconfig-nemesis.js';
 import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -152,11 +157,12 @@ export class EnsembleFaultRun {
     this.faults.onOccurrence(occurrenceInZab(event, isServing));
   }
 
-  /** Passes each leader that starts to broadcast to the state checker, and may bring it close to its last zxid. */
+  /** Passes each leader that starts to broadcast to the state checker, and may bring it close to its limits. */
   private withLeaderHook(createRoles: RolesFactory): RolesFactory {
     const onBroadcastStart = (id: ServerId, server: LeaderZooKeeperServer): void => {
       const { random } = this.zoo.simulation;
       this.stateChecker?.onBroadcastStart(id, server);
+      if (this.plan.features.includes('heavy load')) narrowBudget(server);
       if (this.plan.features.includes('zxid rollover') && this.zoo.simulation.nowMs < this.plan.durationMs)
         leaveZxids(server, random.integer(MAX_ZXIDS_BEFORE_ROLLOVER));
     };

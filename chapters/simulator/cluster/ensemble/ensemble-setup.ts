@@ -1,4 +1,5 @@
 /** Turns the options and features of a plan into the configuration of its servers and clients. */
+import { FORWARDED_BUDGET_BYTES } from '#17-leader/health/learner-throttle.js';
 import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import type { ClientProfile } from '#simulator/cluster/ensemble/client-workload.js';
 import type { EnsemblePlan, Feature } from '#simulator/cluster/ensemble/ensemble-plan.js';
@@ -20,6 +21,7 @@ const HEAVY_LOAD = {
   client: { maxConcurrentRequests: 24, valueBytes: 300 },
   server: { globalOutstandingLimit: 8, requestThrottleMaxRequests: 4 },
   network: { windowBytes: 2048 },
+  forwardedBytes: 256,
 };
 
 export const serverCountOf = ({ participants, observers, reconfig, features }: EnsemblePlan): number =>
@@ -79,6 +81,11 @@ export function clientProfileOf({ features }: EnsemblePlan, index: number): Part
     ...(features.includes('short sessions') && { sessionTimeoutMs: 2 * TICK_MS }),
     ...(features.includes('heavy load') && HEAVY_LOAD.client),
   };
+}
+
+/** Uses up most of a new leader's budget for forwarded writes, so that a burst makes it hold the learners' requests back. */
+export function narrowBudget({ backlog }: LeaderZooKeeperServer): void {
+  backlog.forwardedBytes += FORWARDED_BUDGET_BYTES - HEAVY_LOAD.forwardedBytes;
 }
 
 /** Lowers a new leader's private limit on its zxid counter, because four billion writes would take too long. */
