@@ -77,7 +77,10 @@ function countServerMarks({ plan, events, checker, zoo, faults }: EnsembleFaultR
   for (const { machine } of zoo.members) {
     const stops = machine.logEntries.filter(({ message }) => message.startsWith('shutting down after a fatal error'));
     count('a server stopped after a disk error', stops.length);
-    count('a leader ran out of zxids', machine.logEntries.filter(({ message }) => message.endsWith('run out of zxids')).length);
+    count(
+      'a leader ran out of zxids',
+      machine.logEntries.filter(({ message }) => message.endsWith('run out of zxids')).length,
+    );
   }
   count('a server restarted with an empty disk', faults.wipedDisks);
   count('a fault struck at a step of the protocol', faults.triggeredCount);

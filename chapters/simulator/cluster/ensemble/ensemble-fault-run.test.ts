@@ -4,8 +4,7 @@ import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
 
 /** Only a few seeds; coverage-marks.test.ts runs many more. */
 test('every invariant holds under random faults', async () => {
-  for (let seed = 101; seed <= 106; seed++)
-    expect((await runEnsemblePlan(createSwarmPlan(seed))).violation).toBeNull();
+  for (let seed = 101; seed <= 106; seed++) expect((await runEnsemblePlan(createSwarmPlan(seed))).violation).toBeNull();
 });
 
 test('the same seed gives the same run', async () => {
