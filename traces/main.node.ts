@@ -1,6 +1,6 @@
 /** `npm run trace`: watches Apache ZooKeeper's real server take the path of a tour, beside Zoowalk. */
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { parseSeconds } from '#testing/harness/option-parsers.node.js';
+import { parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { createClassArchive } from '#testing/peers/java.node.js';
 import { assertJdkInstalled, resolveJavaPeers } from '#testing/peers/maven.node.js';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';

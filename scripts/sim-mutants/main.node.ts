@@ -4,9 +4,9 @@ import { relative, resolve } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { Command } from 'commander';
 import { build } from 'rolldown';
+import { parseSeed } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { parseSeed } from '#testing/harness/option-parsers.node.js';
 import { formatMutation, instrument } from '../../labs/runner/verify/mutants.node.js';
 import type { TrialResult } from './worker.node.js';
 

@@ -5,11 +5,11 @@
  */
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { parseFile, parseSeconds, parseSeed } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { FAULT_NAMES, FAULTS, type FaultName } from '#testing/faults/faults.node.js';
 import { failureOf, formatProgress, formatReport } from '#testing/faults/report.js';
 import { type RoundProgress, type RoundResult, runRound } from '#testing/faults/round.node.js';
-import { parseFile, parseSeconds, parseSeed } from '#testing/harness/option-parsers.node.js';
 import { programArguments } from '#testing/processes/zoowalk-process.node.js';
 
 interface Options {

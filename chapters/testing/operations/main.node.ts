@@ -6,8 +6,8 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
+import { parseFile, parseSeconds, parseSeed } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
-import { parseFile, parseSeconds, parseSeed } from '#testing/harness/option-parsers.node.js';
 import type { Program } from '#testing/operations/deployment.node.js';
 import { generateSteps } from '#testing/operations/generate.js';
 import { runSequence } from '#testing/operations/run-sequence.node.js';

@@ -2,8 +2,9 @@
 
 import { FaultInjector, type FaultTarget } from '#simulator/cluster/election/fault-injector.js';
 import type { Stall } from '#simulator/cluster/ensemble/ensemble-fault.js';
+import { aimAt } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import type { EnsembleFault, EnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import { aimAt, type Occurrence } from '#simulator/cluster/ensemble/protocol-events.js';
+import type { Occurrence } from '#simulator/cluster/ensemble/protocol-events.js';
 import {
   ELECTION_PORT,
   type SimulatedEnsemble,

@@ -1,7 +1,7 @@
 /** The faults of a simulated ensemble: their kinds, how to draw one, and how to describe it. */
 
 import { FAULT_KINDS, formatFault, type PlannedFault, randomFault } from '#simulator/cluster/election/election-plan.js';
-import type { Trigger } from '#simulator/cluster/ensemble/protocol-events.js';
+import type { Occurrence, Trigger } from '#simulator/cluster/ensemble/protocol-events.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 /** With a trigger, the fault waits from `atMs` on for a step of the protocol, and strikes the machine that takes it. */
@@ -140,3 +140,11 @@ function formatEffect(fault: EnsembleFault): string {
 
 const formatStall = ({ stallMs, endsWhenOvertaken }: Stall): string =>
   `for ${stallMs} ms${endsWhenOvertaken ? ', or until a new connection opens' : ''}`;
+
+/** Redirects a fault to the machines of an event. A fault on a link then affects what the event's server receives. */
+export function aimAt(fault: EnsembleFault, { server, client }: Omit<Occurrence, 'event'>): EnsembleFault {
+  if ('client' in fault) return { ...fault, client: client ?? fault.client };
+  if ('server' in fault) return { ...fault, server };
+  if ('to' in fault) return { ...fault, to: server, from: fault.from === server ? fault.to : fault.from };
+  return fault;
+}

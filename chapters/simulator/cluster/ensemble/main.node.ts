@@ -3,6 +3,7 @@
  * to a minimal one and printed.
  */
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { COVERAGE_MARKS, countCoverageMarks } from '#simulator/cluster/ensemble/coverage-marks.js';
 import { type EnsembleDefect, findViolation } from '#simulator/cluster/ensemble/defect-injection.js';
@@ -15,7 +16,6 @@ import {
 } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import { formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
-import { parseSeconds } from '#testing/harness/option-parsers.node.js';
 
 interface Options {
   readonly seed: number;

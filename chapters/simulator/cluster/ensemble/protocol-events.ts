@@ -6,7 +6,6 @@ import type { ConnectRequest } from '#05-jute/records/proto.js';
 import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { isReconfigTxn } from '#06-network-protocol/txn.js';
 import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
-import type { EnsembleFault } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
@@ -87,12 +86,4 @@ export function occurrenceAtClient({ packet, from, to }: PacketEntry): Occurrenc
   const isResumed =
     packet.kind === 'connectRequest' && (packet.details.record as ConnectRequest).sessionId !== NO_SESSION;
   return isResumed ? { event: 'a client resumes its session', ...machines } : null;
-}
-
-/** Redirects a fault to the machines of an event. A fault on a link then affects what the event's server receives. */
-export function aimAt(fault: EnsembleFault, { server, client }: Omit<Occurrence, 'event'>): EnsembleFault {
-  if ('client' in fault) return { ...fault, client: client ?? fault.client };
-  if ('server' in fault) return { ...fault, server };
-  if ('to' in fault) return { ...fault, to: server, from: fault.from === server ? fault.to : fault.from };
-  return fault;
 }

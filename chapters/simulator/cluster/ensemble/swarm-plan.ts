@@ -4,7 +4,7 @@
  * that another would break.
  */
 import { FAULT_KINDS } from '#simulator/cluster/election/election-plan.js';
-import { MAX_FAULT_MS, MAX_STALL_MS, randomEnsembleFault } from '#simulator/cluster/ensemble/ensemble-fault.js';
+import { aimAt, MAX_FAULT_MS, MAX_STALL_MS, randomEnsembleFault } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import {
   createEnsemblePlan,
   type EnsembleFault,
@@ -14,12 +14,7 @@ import {
   type Feature,
 } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { serverCountOf } from '#simulator/cluster/ensemble/ensemble-setup.js';
-import {
-  aimAt,
-  PROTOCOL_EVENTS,
-  type ProtocolEvent,
-  type Trigger,
-} from '#simulator/cluster/ensemble/protocol-events.js';
+import { PROTOCOL_EVENTS, type ProtocolEvent, type Trigger } from '#simulator/cluster/ensemble/protocol-events.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 /** A seed picks some of these groups, and then some kinds from each. */

@@ -1,4 +1,4 @@
-/** Parses the command-line options that the fault test and the operations test share. */
+/** Parses the command-line options that the simulator and the long tests share. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
