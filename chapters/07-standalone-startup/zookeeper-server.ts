@@ -208,17 +208,22 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.throttler.submit(this.requests.createSession(cnxn, session));
   }
 
-  /** A follower has to ask the leader whether the session is still open, so the answer may come later. */
+  /**
+   * A follower has to ask the leader whether the session is still open, so the answer may come later. If the session has
+   * begun to close by then, the client has to ask again.
+   */
   private reopenSession(cnxn: ServerCnxn, session: Session, timeoutMs: number): void {
     this.stats.sessionsResumed++;
     // Once this server owns the session again, a late write from the old connection would overtake the client's later ones.
     this.moveSession(session, cnxn);
     this.chain.resume(session, timeoutMs, (isOpen) => {
       if (cnxn.isClosed) return;
-      if (isOpen) {
+      if (!isOpen) cnxn.sendSessionExpired();
+      else if (session.isClosing) cnxn.close();
+      else {
         this.cnxns.addSession(session, cnxn);
         cnxn.finishSessionInit(session);
-      } else cnxn.sendSessionExpired();
+      }
     });
   }
 

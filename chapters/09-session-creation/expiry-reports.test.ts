@@ -79,3 +79,19 @@ test.each([
   expect([zoo.member(5).state, zoo.member(to).peer?.report.isServing]).toEqual(['leading', true]);
   expect(answer).toBe('no answer');
 });
+
+// All disks stall under another client's write, so the handshake waits until after the session's timeout.
+test('a session that expires while its handshake waits on the leader is not resumed', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1, server: { maxSessionTimeoutMs: 4000 } });
+  await zoo.settle(zoo.startAll());
+  const other = await zoo.settle(zoo.connect('other', { to: 3 }));
+  const first = await zoo.settle(zoo.connect('first', { to: 3, sessionTimeoutMs: 4000 }));
+  expect(zoo.leader?.id).toBe(3n);
+  zoo.simulation.machine('first').kill();
+  for (const { machine } of zoo.members) machine.stallDisk(8000);
+  other.create('/x').catch(() => {});
+  await zoo.simulation.runFor(50);
+  const session = { id: first.sessionId, password: first.sessionPassword };
+  const second = zoo.connect('second', { to: 3, session, sessionTimeoutMs: 40_000 });
+  await expect(zoo.settle(second)).rejects.toThrow(/expired/i);
+});
