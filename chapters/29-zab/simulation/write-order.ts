@@ -32,9 +32,12 @@ export function checkWriteOrder(entries: readonly TranscriptEntry[], history: Co
     const remaining = requests.get(clientId);
     // The server's own transactions have the cxid 0.
     if (remaining === undefined || cxid === 0 || hasFailed(transaction.body)) continue;
-    const index = remaining.findIndex(({ xid, record }) => xid === cxid && isResultOf(transaction, record));
+    // Requests without data can look alike. Each check assumes the candidate that is most favorable to the server.
+    const isCandidate = ({ xid, record }: SentRequest): boolean => xid === cxid && isResultOf(transaction, record);
+    const index = remaining.findIndex(isCandidate);
+    const later = remaining.slice(remaining.findLastIndex(isCandidate) + 1);
+    const nextReplyZxid = later.find(({ replyZxid }) => replyZxid > NO_ZXID)?.replyZxid ?? zxid;
     remaining.splice(0, index + 1);
-    const nextReplyZxid = remaining.find(({ replyZxid }) => replyZxid > NO_ZXID)?.replyZxid ?? zxid;
     if (index !== -1 && nextReplyZxid >= zxid) continue;
     const write = `xid ${cxid} of session 0x${hex(clientId)} ("${dataIn(transaction.body.record).trimEnd()}")`;
     const details = `${write} commits as 0x${hex(zxid)}, after a request that the session sent later`;

@@ -23,6 +23,8 @@ export interface ClientProfile {
   /** Shorter values are padded to this length. */
   readonly valueBytes: number;
   readonly canBeReadOnly: boolean;
+  /** It sometimes closes its session right behind a burst of requests, and opens another. */
+  readonly closesSessions: boolean;
 }
 
 const DEFAULT_PROFILE: ClientProfile = {
@@ -32,6 +34,7 @@ const DEFAULT_PROFILE: ClientProfile = {
   maxConcurrentRequests: 4,
   valueBytes: 0,
   canBeReadOnly: false,
+  closesSessions: false,
 };
 
 export class ClientWorkload {
@@ -89,6 +92,7 @@ export class ClientWorkload {
       const replies = Array.from({ length: 1 + this.random.integer(this.profile.maxConcurrentRequests) }, () =>
         this.sendRandomRequest(zooKeeper),
       );
+      if (this.profile.closesSessions && this.random.integer(4) === 0) replies.push(zooKeeper.close());
       await Promise.all(replies.map(ignoreClientErrors));
       if (isSessionEnded(zooKeeper)) return false;
       await new Promise<void>((resolve) => {

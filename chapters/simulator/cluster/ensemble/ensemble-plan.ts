@@ -30,6 +30,7 @@ export const FEATURES = [
   'zxid rollover',
   'heavy load',
   'long distances',
+  'closing sessions',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -77,6 +77,7 @@ export function clientProfileOf({ features }: EnsemblePlan, index: number): Part
   return {
     isWriter: index !== 1,
     canBeReadOnly: features.includes('read-only mode'),
+    closesSessions: features.includes('closing sessions'),
     // Below `syncLimit`, so that a deposed leader expires sessions before it notices that it has no quorum.
     ...(features.includes('short sessions') && { sessionTimeoutMs: 2 * TICK_MS }),
     ...(features.includes('heavy load') && HEAVY_LOAD.client),
