@@ -50,11 +50,14 @@ export class StateChecker {
     });
   }
 
-  /** Whether every disk holds every transaction that its server knows, and the ensemble would survive without any one. */
+  /** Whether every server has exactly the committed history on its disk, and the ensemble would survive without any one. */
   get isAnyDiskExpendable(): boolean {
     const { members, verifier } = this.zoo;
     const isStatic = this.configurations.length === 1 && !this.zoo.configuration.peer.reconfigEnabled;
-    const isDurable = members.every(({ id, peer }) => peer?.database.lastAppendedZxid === this.disks.get(id)?.lastZxid);
+    const { lastZxid } = this.checker.history;
+    const isDurable = members.every(
+      ({ id, peer }) => peer?.database.lastAppendedZxid === lastZxid && this.disks.get(id)?.lastZxid === lastZxid,
+    );
     // A server that is a quorum by itself would start a new history.
     const hasSoleQuorum = members.some(({ id }) => this.zoo.isQuorum(verifier, new Set([id])));
     return isStatic && isDurable && verifier.failuresTolerated > 0 && !hasSoleQuorum;
