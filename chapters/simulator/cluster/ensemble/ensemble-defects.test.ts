@@ -34,9 +34,10 @@ test('a run that violates an invariant is shrunk and drawn as a diagram', async 
   const smallest = await shrinkEnsemblePlan(failed, defect?.roles);
   expect(smallest.violation?.invariant).toBe('a-quorum-of-disks-holds-every-commit');
   expect(smallest.plan).toMatchObject({ participants: 3, clients: 1, network: 'ideal', disks: 'fast' });
-  expect(smallest.plan.faults).toHaveLength(1);
+  // The disks give this defect away without any fault.
+  expect(formatPlan(failed.plan)).toMatch(/\n +3000 ms: the leader is isolated/);
   expect(formatPlan(smallest.plan)).toMatch(
-    /^seed \d+: 3 servers, 1 client, ideal network, fast disks, rare snapshots\n +\d+ ms: /,
+    /^seed \d+: 3 servers, 1 client, ideal network, fast disks, rare snapshots\s*$/,
   );
   expect(formatEnsembleDiagram(smallest)).toMatch(
     /^ +ms +zoo1 +zoo2 +zoo3\n[\s\S]* leads in epoch 1, at 0\.0\n[\s\S]* logged 1\.\d+, applied 1\.\d+/,

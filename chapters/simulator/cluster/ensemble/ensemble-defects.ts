@@ -160,7 +160,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: 'Observers count toward a quorum.',
-    caughtBy: [ENSEMBLE_RECOVERS, FRESH_READ_AFTER_SYNC, NO_COMMIT_LOST, ONE_LEADER_PER_EPOCH],
+    caughtBy: [COMMITS_ON_DISK, ENSEMBLE_RECOVERS, FRESH_READ_AFTER_SYNC, NO_COMMIT_LOST, ONE_LEADER_PER_EPOCH],
     plan: { participants: 3, observers: 2, faults: ['partition'] },
     roles: defectiveRoles({
       overrides: ({ verifier }) => ({

@@ -138,7 +138,7 @@ export function* shrinkCandidates(plan: EnsemblePlan): Generator<EnsemblePlan> {
     yield { ...plan, faults: faults.map((fault) => ({ ...fault, atMs: Math.ceil(fault.atMs / 2) })) };
   }
   for (const durationMs of [plan.durationMs / 2, plan.durationMs - 2000]) {
-    if (durationMs > 0) yield { ...plan, durationMs, faults: faults.filter(({ atMs }) => atMs < durationMs) };
+    if (durationMs >= 1) yield { ...plan, durationMs, faults: faults.filter(({ atMs }) => atMs < durationMs) };
   }
   const withoutNewServers = faultsUpToServer(plan, plan.participants + plan.observers);
   for (const index of plan.features.keys())
