@@ -1,4 +1,4 @@
-/** Local sessions and read-only mode in mixed ensembles of our servers and Apache's. */
+/** Local sessions, moved sessions and read-only mode in mixed ensembles of our servers and Apache's. */
 
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -86,6 +86,29 @@ describeWithPeers([peers.apacheServer], 'a member that has lost its quorum', () 
       await reader.setData('/payout', 'batch=8');
       await reader.close();
       proves('EL-17', 'CH-6', 'PR-15');
+    },
+  );
+});
+
+describeWithPeers([peers.apacheServer, peers.oldestApacheServer], 'a session that moves to our leader', () => {
+  // Our leader names the session in a PING to its previous server, which is the only other member of its quorum.
+  test.each(['main', 'oldest'] as const)(
+    'does not disturb the Apache follower that it leaves (%s)',
+    async (release) => {
+      await using zoo = await EnsembleUnderTest.plan([1, 2], [], GENEROUS_LIMITS);
+      await Promise.all([zoo.startApache(1, { release }), zoo.startZoowalk(2)]);
+      await zoo.waitUntilServing();
+      const address = (id: number) => `127.0.0.1:${zoo.member(id).clientPort}`;
+      expect(await sendFourLetterWord(zoo.member(2).clientPort, 'srvr')).toContain('Mode: leader');
+      const first = await connect(address(1), { log: SILENT_LOG });
+      await first.create('/before');
+      const session = { id: first.sessionId, password: first.sessionPassword };
+      const second = await connect(address(2), { session, log: SILENT_LOG });
+      await second.create('/after');
+      const [before, after] = await Promise.all([second.exists('/before'), second.exists('/after')]);
+      // A new election would have started a new epoch.
+      expect(after?.czxid).toBe((before?.czxid ?? 0n) + 1n);
+      await Promise.all([second.close(), first.close()]);
     },
   );
 });
