@@ -68,10 +68,10 @@ export class LearnerZooKeeperServer {
     this.zkServer.start();
   }
 
-  processPacket(record: QuorumPacket): void {
+  /** Called after the role has processed the packet. */
+  afterPacket(record: QuorumPacket): void {
     const { movedSession } = decodeMovedSession(record.type === PacketType.ping ? record.data : null);
     if (movedSession !== undefined) this.zkServer.closeSessionConnection(movedSession);
-    this.role.processPacket(record);
     this.recordMetrics(record);
   }
 

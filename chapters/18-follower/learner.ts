@@ -122,6 +122,7 @@ export class Learner implements Role {
     const { member } = this;
     const { channel, epoch, pendingTxns } = upstream;
     const server = new LearnerZooKeeperServer(member, this.behavior, upstream);
+    const { role } = server;
     try {
       // From here on, this server's replies to looking servers name the new epoch.
       member.onEpochEstablished(epoch);
@@ -132,7 +133,10 @@ export class Learner implements Role {
       member.world.log.info(`serving clients as ${this.behavior.mode}, in epoch ${epoch}`);
       channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
       await channel.readPackets(
-        (packet) => server.processPacket(packet),
+        (packet) => {
+          role.processPacket(packet);
+          server.afterPacket(packet);
+        },
         // The replies to clients go out together, after all the packets that have arrived so far.
         () => server.onBatchDone(),
       );

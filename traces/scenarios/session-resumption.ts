@@ -96,7 +96,7 @@ export default {
       ours: {
         file: '17-leader/leader-zookeeper-server.ts',
         at: 'LeaderZooKeeperServer.revalidateSession',
-        calls: 'onSessionMoved',
+        calls: 'moveSession',
         show: { session: 'sessionId', owner: 'learnerId' },
       },
     },
