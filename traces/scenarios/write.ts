@@ -116,7 +116,7 @@ export default {
       ours: {
         file: '17-leader/leader-broadcast.ts',
         at: 'LeaderBroadcast.processPacket',
-        show: { packet: 'packet.type', learner: 'id' },
+        show: { packet: 'packet.type', learner: 'learner.id' },
         when: { packet: 'REQUEST' },
       },
     },
