@@ -22,6 +22,7 @@ import { createServerRoles, QuorumPeer, type QuorumPeerOptions } from '#08-clust
 import { type ConnectOptions, connect } from '#10-client-cnxn/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
+import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { hasMajority } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
@@ -280,6 +281,8 @@ export class SimulatedMember {
   /** With reconfiguration enabled, the configuration comes from the disk. */
   private loadConfiguration({ disk }: World): PeerConfiguration {
     const { configuration } = this;
+    // A real process would not inherit what its predecessor has told the verifier.
+    if (configuration.quorum instanceof QuorumOracleMaj) configuration.quorum.onFollowerCountChange(0);
     if (!configuration.peer.reconfigEnabled) return configuration;
     try {
       return loadConfigurationFromDisk(disk, configuration);
