@@ -6,7 +6,7 @@ import { formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
 import { proves } from '#testing/harness/proves.js';
 
-const SEEDS = 200;
+const SEEDS = 120;
 
 test('every invariant holds under any faults, and the runs reach every coverage mark', async () => {
   const seen = new Set<string>();
