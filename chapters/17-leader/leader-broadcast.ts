@@ -26,9 +26,9 @@ export class LeaderBroadcast implements Broadcast {
   readonly phase = 'broadcast';
   /** Turns writes into proposals, and applies those that commit. */
   readonly server: LeaderZooKeeperServer;
+  readonly learners: LearnerRegistry;
   private readonly member: EnsembleMember;
   private readonly epoch: bigint;
-  private readonly learners: LearnerRegistry;
   private readonly leadership: Leadership;
   private readonly timeouts: LeaderTimeouts;
   /** Zoowalk only: holds back the learners' requests, but never their ACKs, while too many bytes are uncommitted. */

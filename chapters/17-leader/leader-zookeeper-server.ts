@@ -87,7 +87,9 @@ export class LeaderZooKeeperServer {
     const onFailure = (error: unknown): void => leadership.fail(error);
     this.dependencies = dependencies;
     this.stats = new LeaderStats(member);
-    this.reconfig = member.quorumSettings.reconfigEnabled ? new ReconfigCoordinator(member, learners, onFailure) : null;
+    this.reconfig = member.quorumSettings.reconfigEnabled
+      ? new ReconfigCoordinator(member, learners, () => this.proposals.ackedZxids, onFailure)
+      : null;
     const { createProposals = (sink) => new Proposals(member, epoch, sink) } = dependencies;
     this.proposals = createProposals({
       sendToFollowers: (packet) => learners.sendToFollowers(this.reconfig?.withActivation(packet) ?? packet),
@@ -156,7 +158,6 @@ export class LeaderZooKeeperServer {
   /** A server has logged a transaction and all earlier ones. */
   processAck(id: ServerId, ackedZxid: Zxid): void {
     this.stats.ackLatencies.onAck(id, ackedZxid);
-    this.reconfig?.onAck(id, ackedZxid);
     this.proposals.processAck(id, ackedZxid);
   }
 
@@ -199,7 +200,6 @@ export class LeaderZooKeeperServer {
   /** A learner has disconnected. */
   removeLearner(id: ServerId): void {
     this.stats.ackLatencies.removeServer(id);
-    this.reconfig?.removeLearner(id);
     this.proposals.removeLearner(id);
   }
 

@@ -53,15 +53,15 @@ interface PendingSync {
 const MAX_ZXID_COUNTER = 0xffff_fffen;
 
 export class Proposals<P extends LoggedTxn> {
-  private readonly leader: Pick<EnsembleMember, 'id' | 'verifier'>;
-  private readonly sink: ProposalSink<P>;
-  /** The proposals that are not committed yet, oldest first. */
-  private readonly outstanding = new Fifo<P>();
   /**
    * The highest zxid that each server has acknowledged on its current connection, like `Match` in etcd's Raft. Servers
    * log in order, so it covers all earlier ones.
    */
-  private readonly ackedZxids = new Map<ServerId, Zxid>();
+  readonly ackedZxids = new Map<ServerId, Zxid>();
+  private readonly leader: Pick<EnsembleMember, 'id' | 'verifier'>;
+  private readonly sink: ProposalSink<P>;
+  /** The proposals that are not committed yet, oldest first. */
+  private readonly outstanding = new Fifo<P>();
   /** The last zxid that may be proposed in this epoch. */
   private readonly maxZxid: Zxid;
   private lastProposedZxid: Zxid;

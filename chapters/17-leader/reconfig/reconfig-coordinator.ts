@@ -35,12 +35,17 @@ export class ReconfigCoordinator {
   readonly chainHooks: Pick<PrimaryChainDependencies, 'reconfigure' | 'beforePrep'>;
   private readonly member: EnsembleMember;
   private readonly learners: Learners;
-  /** The followers that have logged the pending reconfiguration, and how far: the candidates for the next leader. */
-  private readonly successors = new Map<ServerId, Zxid>();
+  private readonly ackedZxids: () => ReadonlyMap<ServerId, Zxid>;
 
-  constructor(member: EnsembleMember, learners: Learners, onFailure: (error: unknown) => void) {
+  constructor(
+    member: EnsembleMember,
+    learners: Learners,
+    ackedZxids: () => ReadonlyMap<ServerId, Zxid>,
+    onFailure: (error: unknown) => void,
+  ) {
     this.member = member;
     this.learners = learners;
+    this.ackedZxids = ackedZxids;
     this.chainHooks = {
       reconfigure: (request, zxid) => this.prepare(request, zxid, this.gate?.diskError),
       beforePrep: (prep) => {
@@ -84,15 +89,6 @@ export class ReconfigCoordinator {
     world.log.info(`proposed a new configuration:\n${configuration.toText()}`);
   }
 
-  onAck(id: ServerId, ackedZxid: Zxid): void {
-    const { proposed } = this.member.membership;
-    if (proposed !== null && ackedZxid >= proposed.version) this.successors.set(id, ackedZxid);
-  }
-
-  removeLearner(id: ServerId): void {
-    this.successors.delete(id);
-  }
-
   /** @returns the packet to broadcast: the same one, unless it is the COMMIT or INFORM of the pending reconfiguration */
   withActivation(encoded: Buffer): Buffer {
     const { proposed } = this.member.membership;
@@ -102,14 +98,14 @@ export class ReconfigCoordinator {
       return encodePacket({
         ...packet,
         type: PacketType.commitAndActivate,
-        designatedLeaderId: this.designatedLeader(),
+        designatedLeaderId: this.designatedLeader(proposed),
       });
     }
     if (packet.type === PacketType.inform && packet.txn.zxid === proposed.version) {
       return encodePacket({
         ...packet,
         type: PacketType.informAndActivate,
-        designatedLeaderId: this.designatedLeader(),
+        designatedLeaderId: this.designatedLeader(proposed),
       });
     }
     return encoded;
@@ -124,16 +120,17 @@ export class ReconfigCoordinator {
     const { proposed } = membership;
     this.gate?.onCommit();
     if (proposed?.version !== zxid) return;
-    const leaderId = this.designatedLeader();
-    this.successors.clear();
+    const leaderId = this.designatedLeader(proposed);
     membership.activate(proposed);
     world.log.info(`activated a new configuration, with server ${leaderId} as leader:\n${proposed.toText()}`);
     if (leaderId !== id) designateLeader(leaderId);
   }
 
-  private designatedLeader(): ServerId {
+  /** Only a follower that has logged the reconfiguration can succeed this server. */
+  private designatedLeader({ version }: QuorumVerifier): ServerId {
     const { id, membership } = this.member;
-    return membership.designatedLeader(id, new Map([...this.successors].filter(([follower]) => follower !== id)));
+    const successors = [...this.ackedZxids()].filter(([follower, acked]) => follower !== id && acked >= version);
+    return membership.designatedLeader(id, new Map(successors));
   }
 
   private get followers(): Learners['synced'] {
