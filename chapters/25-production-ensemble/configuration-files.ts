@@ -39,6 +39,7 @@ import {
 } from '#25-production-ensemble/membership-file.js';
 import type { WriteBarrier } from '#32-storage/txn-log.js';
 import { probeReplacement, replaceFileAsync } from '#runtime/atomic-file.js';
+import { parentDirectory } from '#runtime/disk-path.js';
 import { ignoreMissingFile } from '#runtime/missing-file.js';
 import { isWildcard } from '#runtime/network-error.js';
 
@@ -109,6 +110,9 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
     this.listed = owner.source?.listed ?? owner.committed;
     this.membershipFile = owner.source?.membershipFile ?? 'absent';
     this.isMember = owner.committed.version > 0n;
+    // The last process may have died between the rename of the proposal's file and the fsync of its directory.
+    const directory = this.membershipFile === 'current' ? owner.dataDir : parentDirectory(owner.zooCfg);
+    if (owner.proposed !== null) void this.enqueue(() => disk.syncDirectoryAsync(directory));
   }
 
   saveProposed(configuration: QuorumVerifier): void {

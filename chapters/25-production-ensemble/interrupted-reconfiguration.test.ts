@@ -237,3 +237,23 @@ test('a proposal is not withdrawn before the snapshot has replaced the log that 
   await untilServing(zoo, [1, 2, 3]);
   expect(new Set(zoo.members.map(({ peer }) => peer?.membership.committed.version)).size).toBe(1);
 });
+
+// The process dies between the rename of `.next` and the fsync of its directory, and the next one finds the file.
+test('a proposal that a restarted server counts on survives a power loss', async () => {
+  const { zoo, operator } = await start({ observers: 1 });
+  const { simulation } = zoo;
+  const leader = zoo.member(3);
+  simulation.onEvent((event) => {
+    if (event.kind === 'rename' && event.machine === 'zoo3' && event.to.endsWith('.next')) leader.kill();
+  });
+  operator.reconfigure({ joining: [line(4)] }).catch(() => {});
+  await simulation.runUntil(() => leader.peer === null);
+  simulation.network.isolate('zoo3');
+  await zoo.settle(leader.start());
+  await simulation.runFor(1000);
+  expect(hasProposal(leader)).toBe(true);
+
+  expect(String(leader.machine.disk.durableBytes('/conf/zoo.cfg.dynamic.next'))).toContain(
+    'server.4=zoo4:2888:3888:participant',
+  );
+});
