@@ -169,9 +169,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       return;
     }
     const isReadOnly = this.lacksQuorumFor(request);
-    // A read-only server may have shown the client a zxid of an earlier epoch that was never committed.
-    const { epochStartZxid = this.lastZxid } = this.dependencies;
-    const lastZxid = this.lastZxid > epochStartZxid ? this.lastZxid : epochStartZxid;
+    const lastZxid = this.maxClientZxid;
     const { minSessionTimeoutMs, maxSessionTimeoutMs } = this.config;
     const session = (id: SessionId): Session | undefined => this.chain.findSession(id);
     const handshakeContext = { isReadOnly, lastZxid, minSessionTimeoutMs, maxSessionTimeoutMs, session };
@@ -180,6 +178,12 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     else if (decision.kind === 'expired') this.reportExpiry(cnxn, request.sessionId);
     else if (decision.kind === 'new') this.createSession(cnxn, decision.timeoutMs);
     else this.reopenSession(cnxn, decision.session, decision.timeoutMs);
+  }
+
+  /** The highest zxid that a client may have seen. A read-only server may have shown it one that was never committed. */
+  private get maxClientZxid(): Zxid {
+    const { epochStartZxid = this.lastZxid } = this.dependencies;
+    return this.lastZxid > epochStartZxid ? this.lastZxid : epochStartZxid;
   }
 
   /** Without a quorum, a server can neither accept writes nor learn whether a session that it did not open still exists. */
