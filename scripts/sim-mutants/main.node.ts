@@ -4,7 +4,7 @@ import { relative, resolve } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { Command } from 'commander';
 import { build } from 'rolldown';
-import { parseSeed } from '#runtime/node/option-parsers.node.js';
+import { parseCount } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { formatMutation, instrument } from '../../labs/runner/verify/mutants.node.js';
@@ -21,9 +21,9 @@ const { sample, seeds, runs, only } = new Command('npm run sim:mutants --')
   .description(
     "Mutates the replication files of ARCHITECTURE.md's reading list, and lists the mutants that no seed exposes.",
   )
-  .option('--sample <number>', 'how many mutants to draw', parseSeed, 200)
-  .option('--seeds <number>', 'use the seeds from 1 to this one', parseSeed, 300)
-  .option('--runs <number>', 'try a mutant with at most this many of the seeds that reach it', parseSeed, 40)
+  .option('--sample <number>', 'how many mutants to draw', parseCount, 200)
+  .option('--seeds <number>', 'use the seeds from 1 to this one', parseCount, 300)
+  .option('--runs <number>', 'try a mutant with at most this many of the seeds that reach it', parseCount, 40)
   .option('--only <ids...>', 'try only these mutants of the sample, by their numbers in the report')
   .parse()
   .opts<{ sample: number; seeds: number; runs: number; only?: string[] }>();

@@ -5,6 +5,7 @@
 import type { Buffer } from 'node:buffer';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
@@ -17,6 +18,8 @@ export interface NodeState {
 }
 
 export class CommittedHistory {
+  /** The header of the transaction that closed each session. */
+  readonly closes = new Map<SessionId, Transaction['header']>();
   private readonly transactions: Transaction[] = [];
   private readonly indexByZxid = new Map<Zxid, number>([[NO_ZXID, -1]]);
   private readonly nodeStates = new Map<string, NodeState[]>();
@@ -70,6 +73,7 @@ export class CommittedHistory {
     const transaction = decodeTransaction(bytes);
     this.indexByZxid.set(zxid, this.transactions.length);
     this.transactions.push(transaction);
+    if (transaction.body.type === OpCode.closeSession) this.closes.set(transaction.header.clientId, transaction.header);
     applyTransaction(this.data, transaction);
   }
 

@@ -32,6 +32,8 @@ export function checkWriteOrder(entries: readonly TranscriptEntry[], history: Co
     const remaining = requests.get(clientId);
     // The server's own transactions have the cxid 0.
     if (remaining === undefined || cxid === 0 || hasFailed(transaction.body)) continue;
+    // As in Apache's server, a close takes effect even if it is late: the client has given the session up.
+    if (transaction.body.type === OpCode.closeSession) continue;
     // Requests without data can look alike. Each check assumes the candidate that is most favorable to the server.
     const isCandidate = ({ xid, record }: SentRequest): boolean => xid === cxid && isResultOf(transaction, record);
     const index = remaining.findIndex(isCandidate);

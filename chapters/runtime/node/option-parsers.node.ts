@@ -5,7 +5,7 @@ import { InvalidArgumentError } from 'commander';
 
 const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { '': 1, s: 1, m: 60, h: 3600 };
 
-export function parseSeed(text: string): number {
+export function parseCount(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('Expected a whole number of at most 15 digits.');
   return Number(text);
 }

@@ -2,8 +2,9 @@
  * The `npm run diff` command, which runs random sequences against Apache ZooKeeper and Zoowalk. It shrinks and prints
  * the first sequence on which they differ.
  */
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
 import { startServer } from '#commands/server/start-server.node.js';
+import { parseCount } from '#runtime/node/option-parsers.node.js';
 import {
   COMPARABLE_SINCE,
   DifferentialRunner,
@@ -44,11 +45,6 @@ const program = new Command('npm run diff --')
 await program.parseAsync();
 
 /** @throws {InvalidArgumentError} if the string is not a non-negative integer */
-function parseCount(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.');
-  return Number(text);
-}
-
 async function runAll({ seed, sequences, ...shape }: Options): Promise<number> {
   const properties = differentialProperties;
   await using apache = await startApacheServer({ config: differentialConfig, properties });

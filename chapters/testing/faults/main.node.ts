@@ -5,7 +5,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { parseFile, parseSeconds, parseSeed } from '#runtime/node/option-parsers.node.js';
+import { parseCount, parseFile, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { FAULT_NAMES, FAULTS, type FaultName } from '#testing/faults/faults.node.js';
 import { failureOf, formatProgress, formatReport } from '#testing/faults/report.js';
@@ -28,7 +28,7 @@ const command = new Command('npm run faults --')
     'Injects faults into three real servers under load, and checks the history, the recovery time and the memory. ' +
       'A round starts a new ensemble and injects each fault once, in about two minutes.',
   )
-  .option('--seed <number>', 'seed of the first round; each further round adds 1 (default: random)', parseSeed)
+  .option('--seed <number>', 'seed of the first round; each further round adds 1 (default: random)', parseCount)
   .addOption(
     new Option('--duration <time>', 'start new rounds for this long, such as 600, 10m or 2h')
       .argParser(parseSeconds)

@@ -3,6 +3,7 @@
  * input, which `--input` replays.
  */
 import { Command, InvalidArgumentError } from 'commander';
+import { parseCount } from '#runtime/node/option-parsers.node.js';
 import { formatFuzzReport } from '#testing/fuzz/report.js';
 import { runWithWatchdog, type WatchdogOptions } from '#testing/fuzz/watchdog.node.js';
 
@@ -50,7 +51,3 @@ function parseTargets(names: string): string[] {
 }
 
 /** @throws {InvalidArgumentError} */
-function parseCount(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.');
-  return Number(text);
-}

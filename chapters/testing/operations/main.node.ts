@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
-import { parseFile, parseSeconds, parseSeed } from '#runtime/node/option-parsers.node.js';
+import { parseCount, parseFile, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import type { Program } from '#testing/operations/deployment.node.js';
 import { generateSteps } from '#testing/operations/generate.js';
@@ -48,7 +48,7 @@ const command = new Command('npm run operations --')
     'Runs a random sequence of backups, restores, cleanups and restarts on real servers under load. ' +
       "If Zoowalk loses a write or stops serving, and Apache's servers survive the same steps, the test fails.",
   )
-  .option('--seed <number>', 'seed of the first sequence; each further one adds 1 (default: random)', parseSeed)
+  .option('--seed <number>', 'seed of the first sequence; each further one adds 1 (default: random)', parseCount)
   .addOption(
     new Option('--duration <time>', 'start new sequences for this long, such as 600, 10m or 2h')
       .argParser(parseSeconds)

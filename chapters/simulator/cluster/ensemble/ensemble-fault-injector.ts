@@ -2,7 +2,7 @@
 
 import { FaultInjector, type FaultTarget } from '#simulator/cluster/election/fault-injector.js';
 import type { Stall } from '#simulator/cluster/ensemble/ensemble-fault.js';
-import { aimAt } from '#simulator/cluster/ensemble/ensemble-fault.js';
+import { aimAt, MAX_FAULT_MS, skewedMs } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import type { EnsembleFault, EnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import type { Occurrence } from '#simulator/cluster/ensemble/protocol-events.js';
 import {
@@ -16,6 +16,7 @@ import { type DiskFaults, HEALTHY_DISK } from '#simulator/world/disk/simulated-d
 const POLL_INTERVAL_MS = 500;
 /** Longer than any fsync takes. */
 const FINAL_RESTART_DELAY_MS = 10_000;
+const GRADUAL_FAILURE_MS = 1000;
 const MAX_FREE_BYTES = 4000;
 const SLOW_CLIENT_MS = [50, 600] as const;
 /** About the time that a new connection's handshake takes. */
@@ -41,6 +42,8 @@ export class EnsembleFaultInjector {
   private readonly baseInjector: FaultInjector;
   /** The faults that wait for their trigger, each with the number of occurrences so far. */
   private readonly armed = new Map<EnsembleFault, number>();
+  /** The number of the machine that each of them has struck last. */
+  private readonly victims = new Map<EnsembleFault, number | undefined>();
   private isStopped = false;
 
   /**
@@ -81,12 +84,18 @@ export class EnsembleFaultInjector {
     for (const [fault, count] of this.armed) {
       const { trigger } = fault;
       if (occurrence === null || trigger?.event !== occurrence.event) continue;
+      const machine = 'client' in fault ? occurrence.client : occurrence.server;
+      if (trigger.hasOneVictim && (this.victims.get(fault) ?? machine) !== machine) continue;
       if (count + 1 < trigger.every * trigger.times) this.armed.set(fault, count + 1);
       else this.armed.delete(fault);
       if ((count + 1) % trigger.every !== 0) continue;
       this.triggeredCount++;
+      this.victims.set(fault, machine);
+      const { simulation } = this.zoo;
+      // With one duration, every repetition would lead to the same race.
+      const forMs = trigger.times > 1 ? skewedMs(simulation.random, fault.forMs + 1) : fault.forMs;
       // Without a delay, this still precedes the end of the server's turn, in which its packets leave.
-      this.zoo.simulation.schedule(trigger.delayMs, () => this.isStopped || this.strike(aimAt(fault, occurrence)));
+      simulation.schedule(trigger.delayMs, () => this.isStopped || this.strike({ ...aimAt(fault, occurrence), forMs }));
     }
   }
 
@@ -127,8 +136,10 @@ export class EnsembleFaultInjector {
         scheduleUndo(() => this.start(zoo.member(fault.server)));
         return;
       case 'permanent crash':
-        this.lostServers.add(zoo.member(fault.server));
-        zoo.member(fault.server).crash();
+        this.lose(zoo.member(fault.server));
+        return;
+      case 'gradual failure':
+        this.failGradually(zoo.member(fault.server));
         return;
       case 'silent crash':
       case 'stalled connections':
@@ -140,6 +151,9 @@ export class EnsembleFaultInjector {
           for (const peer of this.machines) network.breakConnections(name, peer);
         return;
       }
+      case 'deserted leader':
+        if (zoo.leader) this.desert(zoo.leader, fault);
+        return;
       case 'wiped disk':
         this.wipe(zoo.member(fault.server));
         return;
@@ -176,6 +190,41 @@ export class EnsembleFaultInjector {
       setLatencies(SLOW_CLIENT_MS);
       simulation.schedule(fault.forMs, () => setLatencies(network.conditions.latencyMs));
     }
+  }
+
+  private lose(member: SimulatedMember): void {
+    this.lostServers.add(member);
+    member.crash();
+  }
+
+  private failGradually(member: SimulatedMember): void {
+    const { simulation } = this.zoo;
+    const { machine } = member;
+    machine.stallDisk(GRADUAL_FAILURE_MS);
+    for (const peer of this.machines) {
+      const silence = (): void => {
+        simulation.schedule(MAX_FAULT_MS, simulation.network.stallConnections(machine.name, peer));
+      };
+      // At once, it also holds back the packet that has triggered the fault.
+      if (simulation.random.withProbability(1 / 3)) silence();
+      else simulation.schedule(simulation.random.integer(GRADUAL_FAILURE_MS), silence);
+    }
+    simulation.schedule(GRADUAL_FAILURE_MS, () => this.isStopped || this.lose(member));
+  }
+
+  /** The others elect a new leader at once, so both lead for a while. */
+  private desert(leader: SimulatedMember, { atMs, forMs }: EnsembleFault): void {
+    const { simulation, members } = this.zoo;
+    for (const { machine } of members) {
+      simulation.schedule(forMs, simulation.network.stallConnections(machine.name, leader.machine.name));
+      simulation.network.breakConnections(machine.name, leader.machine.name);
+    }
+    // The resets reach the others first.
+    const isolation = { kind: 'isolate', server: Number(leader.id), atMs, forMs } as const;
+    simulation.schedule(
+      simulation.network.conditions.latencyMs[1] + 1,
+      () => this.isStopped || this.baseInjector.inject(isolation),
+    );
   }
 
   private stall(from: string, { stallMs, endsWhenOvertaken }: Stall): void {

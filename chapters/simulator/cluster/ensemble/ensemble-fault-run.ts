@@ -18,7 +18,7 @@ import { createServerRoles, type QuorumPeer } from '#08-cluster-startup/quorum-p
 import type { Roles } from '#08-cluster-startup/role.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { Leader } from '#17-leader/leader.js';
-import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
+import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
 import { type Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
 import { instrumentMember, type ZabEvent } from '#29-zab/simulation/zab-event.js';
@@ -153,15 +153,15 @@ export class EnsembleFaultRun {
   private record(event: ZabEvent): void {
     this.events.push(Object.assign(event, { atMs: this.zoo.simulation.nowMs }));
     this.checker.onEvent(event);
-    const isServing = this.zoo.member(event.server).peer?.server != null;
-    this.faults.onOccurrence(occurrenceInZab(event, isServing));
+    this.faults.onOccurrence(occurrenceInZab(event, this.zoo.member(event.server).peer));
   }
 
   /** Passes each leader that starts to broadcast to the state checker, and may bring it close to its limits. */
   private withLeaderHook(createRoles: RolesFactory): RolesFactory {
-    const onBroadcastStart = (id: ServerId, server: LeaderZooKeeperServer): void => {
+    const onBroadcastStart = (id: ServerId, broadcast: LeaderBroadcast): void => {
+      const { server } = broadcast;
       const { random } = this.zoo.simulation;
-      this.stateChecker?.onBroadcastStart(id, server);
+      this.stateChecker?.onBroadcastStart(id, broadcast);
       if (this.plan.features.includes('heavy load')) narrowBudget(server);
       if (this.plan.features.includes('zxid rollover') && this.zoo.simulation.nowMs < this.plan.durationMs)
         leaveZxids(server, random.integer(MAX_ZXIDS_BEFORE_ROLLOVER));
@@ -171,7 +171,7 @@ export class EnsembleFaultRun {
       const leading: Roles['leading'] = (vote) => {
         const role = roles.leading(vote);
         if (role instanceof Leader)
-          void role.broadcastStarted.promise.then(({ server }) => onBroadcastStart(vote.leader, server));
+          void role.broadcastStarted.promise.then((broadcast) => onBroadcastStart(vote.leader, broadcast));
         return role;
       };
       return { ...roles, leading };

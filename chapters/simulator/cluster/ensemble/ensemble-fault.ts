@@ -24,8 +24,12 @@ export type DataFault = { readonly atMs: number; readonly forMs: number } & (
   | { readonly kind: 'interrupted start'; readonly server: number; readonly afterSteps: number }
   /** The server stays down after the other faults have ended, as long as the rest are a quorum. */
   | { readonly kind: 'permanent crash'; readonly server: number }
+  /** Like that, but first its disk hangs and its connections fall silent one by one, so each peer misses another suffix. */
+  | { readonly kind: 'gradual failure'; readonly server: number }
   /** All clients lose their connections. */
   | { readonly kind: 'lost connections' }
+  /** The other servers lose their connections to the leader, which notices only after `syncLimit`. */
+  | { readonly kind: 'deserted leader' }
   | { readonly kind: 'client partition' | 'slow client'; readonly client: number }
   /** The process restarts, and resumes its session. */
   | { readonly kind: 'client crash'; readonly client: number }
@@ -65,6 +69,7 @@ export function randomEnsembleFault(
   switch (kind) {
     case 'power loss':
     case 'lost connections':
+    case 'deserted leader':
       return { ...timing, kind };
     case 'interrupted start':
       return { ...timing, kind, server, afterSteps: random.integer(MAX_STEPS) };
@@ -84,13 +89,20 @@ export function randomEnsembleFault(
   }
 }
 
+/** Half of these durations are uniform. In the other half, milliseconds are as likely as seconds. */
+export const skewedMs = (random: SeededRandom, maxMs: number): number =>
+  random.integer(random.withProbability(1 / 2) ? maxMs : 1 + (maxMs >> random.integer(10)));
+
 const isElectionFault = (kind: FaultKind): kind is PlannedFault['kind'] =>
   (FAULT_KINDS as readonly FaultKind[]).includes(kind);
 
 export function formatEnsembleFault(fault: EnsembleFault): string {
   const { trigger } = fault;
   if (trigger === undefined) return formatEffect(fault);
-  const repeats = trigger.times > 1 ? `, ${trigger.times} times` : '';
+  const repeats =
+    trigger.times > 1
+      ? `, ${trigger.times} times${trigger.hasOneVictim ? ' on one machine' : ''}, at most as long`
+      : '';
   return `${trigger.delayMs} ms after ${trigger.event} (at 1 in ${trigger.every}${repeats}), aimed there: ${formatEffect(fault)}`;
 }
 
@@ -115,6 +127,8 @@ function formatEffect(fault: EnsembleFault): string {
       return `server ${fault.server} reboots, crashes after ${fault.afterSteps} disk operations, and restarts at ${fault.atMs + fault.forMs} ms`;
     case 'permanent crash':
       return `server ${fault.server} crashes, and stays down unless the quorum needs it`;
+    case 'gradual failure':
+      return `server ${fault.server} loses its disk and then its links, and stays down unless the quorum needs it`;
     case 'silent crash':
       return `server ${fault.server} loses power ${duration}, and its peers get no reset ${formatStall(fault)}`;
     case 'stalled connections':
@@ -123,6 +137,8 @@ function formatEffect(fault: EnsembleFault): string {
       return `server ${fault.server} loses its connections, and its peers do not notice ${formatStall(fault)}`;
     case 'lost connections':
       return 'all client connections break';
+    case 'deserted leader':
+      return `the other servers lose their connections to the leader, which is isolated ${duration}`;
     case 'client partition':
       return `client ${fault.client} is partitioned from all servers ${duration}`;
     case 'slow client':

@@ -24,6 +24,7 @@ export const FEATURES = [
   'new servers',
   'changing ports',
   'a single voter allowed',
+  'writes behind reconfigs',
   'read-only mode',
   'local sessions',
   'short sessions',

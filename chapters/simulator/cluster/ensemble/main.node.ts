@@ -3,7 +3,7 @@
  * to a minimal one and printed.
  */
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { parseSeconds } from '#runtime/node/option-parsers.node.js';
+import { parseCount, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { COVERAGE_MARKS, countCoverageMarks } from '#simulator/cluster/ensemble/coverage-marks.js';
 import { type EnsembleDefect, findViolation } from '#simulator/cluster/ensemble/defect-injection.js';
@@ -56,11 +56,6 @@ const program = new Command('npm run sim --')
 await program.parseAsync();
 
 /** @throws {InvalidArgumentError} if the text is not a non-negative integer */
-function parseCount(text: string): number {
-  if (!/^\d+$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.');
-  return Number(text);
-}
-
 /** @throws {InvalidArgumentError} if no defect reproduces that issue */
 function parseDefect(issue: string): EnsembleDefect {
   const defect = ENSEMBLE_DEFECTS.find(({ apache = '' }) => apache.split(', ').includes(issue.toUpperCase()));

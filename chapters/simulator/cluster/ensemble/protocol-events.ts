@@ -2,9 +2,11 @@
  * The steps of the protocol that can trigger a fault. Some windows last a millisecond, so a fault at a random time would
  * almost never hit them.
  */
-import type { ConnectRequest } from '#05-jute/records/proto.js';
+import type { ConnectRequest, RequestHeader } from '#05-jute/records/proto.js';
 import { NO_SESSION } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
 import { isReconfigTxn } from '#06-network-protocol/txn.js';
+import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
@@ -19,11 +21,13 @@ export const PROTOCOL_EVENTS = [
   'a leader proposes',
   'a learner logs a proposal',
   'a leader proposes a reconfig',
+  'a leader proposes a reconfig that adds a voter',
   'a learner logs a reconfig',
   'a proposed configuration is saved',
   'a committed configuration is saved',
   'a client sends a request',
   'a client resumes its session',
+  'a client closes its session',
 ] as const;
 
 export type ProtocolEvent = (typeof PROTOCOL_EVENTS)[number];
@@ -34,6 +38,8 @@ export interface Trigger {
   readonly every: number;
   readonly times: number;
   readonly delayMs: number;
+  /** Only the machine that was struck first is struck again. */
+  readonly hasOneVictim?: boolean;
 }
 
 /** An event, with the numbers of the machines that take part in it. */
@@ -59,15 +65,18 @@ export function occurrenceOnDisk(event: SimulationEvent): Occurrence | null {
   return step === undefined ? null : { event: step, server: numberOf(event.machine) };
 }
 
-/** @param isServing whether the event's server has finished synchronizing */
-export function occurrenceInZab(event: ZabEvent, isServing: boolean): Occurrence | null {
+/** @param peer the event's server */
+export function occurrenceInZab(event: ZabEvent, peer: QuorumPeer | null): Occurrence | null {
   const at = (step: ProtocolEvent): Occurrence => ({ event: step, server: Number(event.server) });
   switch (event.kind) {
     case 'proposes':
-      return at(isReconfigTxn(event.txn.bytes) ? 'a leader proposes a reconfig' : 'a leader proposes');
+      if (!isReconfigTxn(event.txn.bytes)) return at('a leader proposes');
+      return at(
+        peer && isAddingVoter(peer) ? 'a leader proposes a reconfig that adds a voter' : 'a leader proposes a reconfig',
+      );
     case 'logs':
       if (isReconfigTxn(event.txn.bytes)) return at('a learner logs a reconfig');
-      return at(isServing ? 'a learner logs a proposal' : 'a learner logs a transaction of a DIFF');
+      return at(peer?.server ? 'a learner logs a proposal' : 'a learner logs a transaction of a DIFF');
     case 'truncates':
     case 'installs a snapshot':
       return at('a learner truncates its log or installs a snapshot');
@@ -79,10 +88,16 @@ export function occurrenceInZab(event: ZabEvent, isServing: boolean): Occurrence
   }
 }
 
+const isAddingVoter = ({ membership: { committed, latest } }: QuorumPeer): boolean =>
+  [...latest.votingMembers.keys()].some((id) => !committed.votingMembers.has(id));
+
 export function occurrenceAtClient({ packet, from, to }: PacketEntry): Occurrence | null {
   if (!from.startsWith('client')) return null;
   const machines = { server: numberOf(to), client: numberOf(from) };
-  if (packet.kind === 'request') return { event: 'a client sends a request', ...machines };
+  if (packet.kind === 'request') {
+    const isClose = (packet.details.header as RequestHeader).type === OpCode.closeSession;
+    return { event: isClose ? 'a client closes its session' : 'a client sends a request', ...machines };
+  }
   const isResumed =
     packet.kind === 'connectRequest' && (packet.details.record as ConnectRequest).sessionId !== NO_SESSION;
   return isResumed ? { event: 'a client resumes its session', ...machines } : null;

@@ -71,7 +71,10 @@ export class ReconfigNemesis {
 
   private async change(client: ZooKeeper, change: Reconfiguration): Promise<boolean> {
     try {
-      await client.reconfigure(change);
+      const replies: Promise<unknown>[] = [client.reconfigure(change)];
+      if (this.features.includes('writes behind reconfigs'))
+        replies.push(client.setData('/', `change ${this.reconfigCount}`));
+      await Promise.all(replies);
       this.reconfigCount++;
       return true;
     } catch (error) {

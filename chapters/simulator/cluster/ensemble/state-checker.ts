@@ -4,20 +4,25 @@
  *
  * - `a-quorum-of-disks-holds-every-commit`, under the latest configuration.
  * - `counted-acks-are-on-disk`, unless their sender has since promised a later epoch.
+ * - `acks-count-only-while-connected`, because the next synchronization may truncate them.
+ * - `snapshots-hold-only-committed-data`: a tree gets no uncommitted transaction while it is being written.
+ * - `weightless-servers-do-not-lead`.
  * - `configurations-are-committed-jointly`: a server activates a configuration only once a quorum of it, and a quorum of
  *   the one before it, have saved it.
  * - `configurations-form-one-chain`: no server activates a configuration that the others have skipped.
  * - `reconfigs-overtake-no-write`: the transaction before a reconfig is committed when the reconfig takes effect.
  * - `expired-sessions-are-closed`: a server reports an expiry only once the close is committed.
+ * - `closed-sessions-are-not-served`: no request succeeds on a server that has applied the close of its session.
  */
 import type { ConnectRequest, ConnectResponse, ReplyHeader } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
-import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
+import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
+import type { Database } from '#32-storage/database.js';
 import { DurableState } from '#simulator/cluster/ensemble/durable-state.js';
 import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
@@ -30,8 +35,10 @@ export class StateChecker {
   private readonly zoo: SimulatedEnsemble;
   private readonly checker: ZabChecker;
   private readonly disks: ReadonlyMap<ServerId, DurableState>;
-  /** The tally of ACKs of each server that leads. */
-  private readonly tallies = new Map<ServerId, ReadonlyMap<ServerId, Zxid>>();
+  /** Of each server that leads. */
+  private readonly broadcasts = new Map<ServerId, LeaderBroadcast>();
+  /** The last zxid of the tree when each snapshot was begun. */
+  private readonly snapshotStarts = new WeakMap<object, Zxid>();
   /** The session of each client connection, if it was open when the client asked for it. */
   private readonly sessions = new Map<number, SessionId>();
   /** The commit that was last found on a quorum of disks; null if a disk has changed since. */
@@ -63,18 +70,27 @@ export class StateChecker {
     return isStatic && isDurable && verifier.failuresTolerated > 0 && !hasSoleQuorum;
   }
 
-  onBroadcastStart(id: ServerId, { proposals }: LeaderZooKeeperServer): void {
-    this.tallies.set(id, (proposals as unknown as { ackedZxids: Map<ServerId, Zxid> }).ackedZxids);
+  onBroadcastStart(id: ServerId, broadcast: LeaderBroadcast): void {
+    this.broadcasts.set(id, broadcast);
+    if (!this.zoo.configuration.peer.reconfigEnabled && this.zoo.verifier.weightOf(id) === 0)
+      this.fail('weightless-servers-do-not-lead', `server ${id} leads`);
   }
 
   /** Call this between events. */
   check(): void {
-    for (const { id, peer } of this.zoo.members) {
+    for (const { id, peer, isStarted } of this.zoo.members) {
       if (peer) this.checkConfiguration(id, peer.membership.committed);
-      if (peer?.state !== 'leading' || peer.stepDown.hasStoppedLeading) this.tallies.delete(id);
+      if (peer && isStarted) this.checkSnapshot(id, peer.database);
+      if (peer?.state !== 'leading' || peer.stepDown.hasStoppedLeading) this.broadcasts.delete(id);
     }
     this.checkCommits();
-    for (const [leader, tally] of this.tallies) for (const [id, acked] of tally) this.checkAck(leader, id, acked);
+    for (const [leader, { server, learners }] of this.broadcasts) {
+      const { syncedIds } = learners;
+      for (const [id, acked] of server.proposals.ackedZxids) {
+        if (id === leader || syncedIds.includes(id)) this.checkAck(leader, id, acked);
+        else this.fail('acks-count-only-while-connected', `server ${leader} counts an ACK from server ${id}`);
+      }
+    }
   }
 
   /** Call this with each packet between a client and a server, when it is sent. */
@@ -88,15 +104,27 @@ export class StateChecker {
     }
     const response = packet.kind === 'connectResponse' ? (record as ConnectResponse) : null;
     if (response && response.timeOut > 0) this.sessions.set(connection, response.sessionId);
-    const isExpiry = response
-      ? response.timeOut <= 0
-      : (header as ReplyHeader | null)?.err === ErrorCode.SessionExpired;
     const session = this.sessions.get(connection);
-    if (isExpiry && session !== undefined && history.isOpen(session))
+    if (session === undefined) return;
+    const reply = packet.kind === 'reply' ? (header as ReplyHeader) : null;
+    const isExpiry = response ? response.timeOut <= 0 : reply?.err === ErrorCode.SessionExpired;
+    if (isExpiry && history.isOpen(session))
       this.fail(
         'expired-sessions-are-closed',
         `${from} reports that session 0x${hex(session)} has expired, but it is open`,
       );
+    const close = history.closes.get(session);
+    if (close && reply?.err === ErrorCode.OK && reply.zxid >= close.zxid && reply.xid !== close.cxid)
+      this.fail('closed-sessions-are-not-served', `${from} answers xid ${reply.xid} of session 0x${hex(session)}`);
+  }
+
+  private checkSnapshot(id: ServerId, { snapshotter, tree: { lastProcessedZxid } }: Database): void {
+    const { inProgress } = snapshotter as unknown as { inProgress: object | null };
+    if (inProgress === null) return;
+    const startZxid = this.snapshotStarts.get(inProgress) ?? lastProcessedZxid;
+    this.snapshotStarts.set(inProgress, startZxid);
+    if (lastProcessedZxid > startZxid && !this.checker.history.has(lastProcessedZxid))
+      this.fail('snapshots-hold-only-committed-data', `server ${id} has applied 0x${hex(lastProcessedZxid)}`);
   }
 
   private checkCommits(): void {

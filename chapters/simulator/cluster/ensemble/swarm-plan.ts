@@ -4,7 +4,13 @@
  * that another would break.
  */
 import { FAULT_KINDS } from '#simulator/cluster/election/election-plan.js';
-import { aimAt, MAX_FAULT_MS, MAX_STALL_MS, randomEnsembleFault } from '#simulator/cluster/ensemble/ensemble-fault.js';
+import {
+  aimAt,
+  MAX_FAULT_MS,
+  MAX_STALL_MS,
+  randomEnsembleFault,
+  skewedMs,
+} from '#simulator/cluster/ensemble/ensemble-fault.js';
 import {
   createEnsemblePlan,
   type EnsembleFault,
@@ -21,7 +27,7 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 const FAULT_GROUPS: readonly (readonly FaultKind[])[] = [
   FAULT_KINDS,
   ['crash', 'crash the leader', 'silent crash', 'power loss', 'interrupted start'],
-  ['stalled connections', 'half-open connections', 'isolate the leader', 'one-way partition'],
+  ['stalled connections', 'half-open connections', 'isolate the leader', 'deserted leader', 'one-way partition'],
   ['stalled disk', 'other disks stalled', 'slow disk', 'fsync error', 'full disk', 'wiped disk'],
   [
     'client crash',
@@ -33,13 +39,17 @@ const FAULT_GROUPS: readonly (readonly FaultKind[])[] = [
   ],
 ];
 
+/** The faults that can recur throughout a run, because a machine is back to work soon after each. */
+const RECURRING_KINDS: readonly FaultKind[] = ['crash', 'half-open connections', 'silent client crash'];
+
 const DURATION_MS = 12_000;
 const HEAVY_DURATION_MS = 6000;
 /** Faults come in bursts, because most bugs need a second one while the ensemble recovers from the first. */
 const MAX_BURSTS = 6;
 const MAX_BURST_FAULTS = 5;
 const MAX_BURST_GAP_MS = 1000;
-const CLIENT_EVENTS = PROTOCOL_EVENTS.filter((event) => event.startsWith('a client'));
+const MAX_RECURRENCES = 60;
+const RECONFIG_PROPOSALS = PROTOCOL_EVENTS.filter((event) => event.includes('proposes a reconfig'));
 
 /** @param reconfig whether a client continuously reconfigures the ensemble. Default: for two seeds in five */
 export function createSwarmPlan(seed: number, reconfig?: boolean): EnsemblePlan {
@@ -59,16 +69,22 @@ export function createSwarmPlan(seed: number, reconfig?: boolean): EnsemblePlan 
 
 function probabilityOf(feature: Feature, { participants, reconfig }: EnsemblePlan): number {
   if (feature === 'an oracle') return participants === 2 ? 2 / 3 : 0;
-  if (feature === 'new servers' || feature === 'changing ports' || feature === 'a single voter allowed')
+  if (
+    feature === 'new servers' ||
+    feature === 'changing ports' ||
+    feature === 'a single voter allowed' ||
+    feature === 'writes behind reconfigs'
+  )
     return reconfig ? 1 / 2 : 0;
-  return feature === 'short sessions' || feature === 'long distances' ? 1 / 3 : 1 / 6;
+  return feature === 'short sessions' || feature === 'closing sessions' || feature === 'long distances' ? 1 / 3 : 1 / 6;
 }
 
 function randomFaults(random: SeededRandom, plan: EnsemblePlan): EnsembleFault[] {
   const { durationMs } = plan;
   const ids = Array.from({ length: serverCountOf(plan) }, (_, index) => index + 1);
   const kinds = subsetOf(random, FAULT_GROUPS, 1 / 2).flatMap((group) => subsetOf(random, group, 2 / group.length));
-  const possibleEvents = PROTOCOL_EVENTS.filter((event) => plan.reconfig || !event.includes('config'));
+  const possibleEvents = PROTOCOL_EVENTS.filter((event) => canOccur(event, plan));
+  const clientEvents = possibleEvents.filter((event) => event.startsWith('a client'));
   const events = subsetOf(random, possibleEvents, 1 / 4);
   const triggerProbability = random.pick([0, 1 / 3, 2 / 3]);
   const draw = (kind: FaultKind, atMs: number): EnsembleFault => {
@@ -82,22 +98,37 @@ function randomFaults(random: SeededRandom, plan: EnsemblePlan): EnsembleFault[]
     for (let count = 1 + random.integer(MAX_BURST_FAULTS); count > 0; count--) {
       const drawn = draw(random.pick(kinds), Math.min(atMs, durationMs - 1));
       const fault = random.withProbability(2 / 3) ? aimAt(drawn, victims) : drawn;
-      const event = random.pick('client' in fault ? CLIENT_EVENTS : events);
+      const event = random.pick('client' in fault ? clientEvents : events);
       faults.push(
         random.withProbability(triggerProbability) ? { ...fault, trigger: randomTrigger(random, event) } : fault,
       );
       atMs += skewedMs(random, MAX_BURST_GAP_MS);
     }
   }
+  // Some bugs need the same step to be interrupted several times in a row, and a later fault would repair the damage.
+  if (random.withProbability(1 / 2)) {
+    const fault = draw(random.pick(RECURRING_KINDS), 0);
+    const trigger = recurringTrigger(random, random.pick('client' in fault ? clientEvents : events));
+    if (random.withProbability(1 / 3)) faults.length = 0;
+    faults.push({ ...fault, trigger });
+  }
   for (let count = random.pick([0, 0, 1, 1, 2]); count > 0; count--) {
-    const event = plan.reconfig && random.withProbability(1 / 2) ? 'a leader proposes a reconfig' : random.pick(events);
-    const trigger = { ...randomTrigger(random, event), times: 1 };
-    faults.push({ ...draw('permanent crash', random.integer(durationMs)), trigger });
+    const event = random.pick(plan.reconfig && random.withProbability(2 / 3) ? RECONFIG_PROPOSALS : events);
+    const trigger = { ...randomTrigger(random, event), every: 1, times: 1 };
+    faults.push({
+      ...draw(random.pick(['permanent crash', 'gradual failure']), skewedMs(random, durationMs)),
+      trigger,
+    });
   }
   // A new server is started while the ensemble is already running.
   for (const server of ids.slice(plan.participants + plan.observers))
     faults.push({ kind: 'crash', server, atMs: 0, forMs: random.integer(durationMs / 2) });
   return faults.sort((one, other) => one.atMs - other.atMs);
+}
+
+function canOccur(event: ProtocolEvent, { reconfig, features }: EnsemblePlan): boolean {
+  if (event === 'a client closes its session') return features.includes('closing sessions');
+  return reconfig || !event.includes('config');
 }
 
 const randomTrigger = (random: SeededRandom, event: ProtocolEvent): Trigger => ({
@@ -107,9 +138,13 @@ const randomTrigger = (random: SeededRandom, event: ProtocolEvent): Trigger => (
   delayMs: random.pick([0, 0, skewedMs(random, 10), skewedMs(random, 300)]),
 });
 
-/** Half of these durations are uniform. In the other half, milliseconds are as likely as seconds. */
-const skewedMs = (random: SeededRandom, maxMs: number): number =>
-  random.integer(random.withProbability(1 / 2) ? maxMs : 1 + (maxMs >> random.integer(10)));
+const recurringTrigger = (random: SeededRandom, event: ProtocolEvent): Trigger => ({
+  event,
+  every: event === 'a client sends a request' ? 2 + random.integer(20) : random.pick([1, 1, 1, 3]),
+  times: 2 + random.integer(MAX_RECURRENCES),
+  delayMs: random.pick([0, 0, 0, skewedMs(random, 300)]),
+  hasOneVictim: random.withProbability(2 / 3),
+});
 
 /** Never empty. */
 function subsetOf<T>(random: SeededRandom, items: readonly T[], probability: number): T[] {
