@@ -2,7 +2,7 @@
  * Runs an ensemble plan: clients work continuously while the faults are injected, then all faults are healed and the
  * ensemble must recover. A failing plan can be shrunk to a minimal one.
  *
- * Invariants, in addition to those of `ZabChecker`, `StateChecker` and `checkSessions`:
+ * Invariants, in addition to those of `ZabChecker`, `StateChecker`, `ReplyChecker` and `checkSessions`:
  *
  * - `ensemble-recovers`: soon after the faults are healed, all running servers are serving, have caught up, and answer
  *   clients, even if a minority stays down.
@@ -103,7 +103,7 @@ export class EnsembleFaultRun {
     this.nemesis = plan.reconfig ? new ReconfigNemesis(zoo, plan.features) : null;
     this.stateChecker = checksState ? new StateChecker(zoo, this.checker) : null;
     this.transcript = new Transcript(zoo.simulation, CLIENT_PORT, (entry) => {
-      this.stateChecker?.onPacket(entry);
+      this.stateChecker?.replies.onPacket(entry);
       this.faults.onOccurrence(occurrenceAtClient(entry));
     });
     const names = Array.from({ length: plan.clients }, (_, index) => `client${index + 1}`);

@@ -7,16 +7,13 @@
  * - `acks-count-only-while-connected`, because the next synchronization may truncate them.
  * - `snapshots-hold-only-committed-data`: a tree gets no uncommitted transaction while it is being written.
  * - `weightless-servers-do-not-lead`.
+ * - `deposed-leaders-answer-no-sync`. A client rarely asks in time, so the checker does, once there is a new leader.
  * - `configurations-are-committed-jointly`: a server activates a configuration only once a quorum of it, and a quorum of
  *   the one before it, have saved it.
  * - `configurations-form-one-chain`: no server activates a configuration that the others have skipped.
  * - `reconfigs-overtake-no-write`: the transaction before a reconfig is committed when the reconfig takes effect.
- * - `expired-sessions-are-closed`: a server reports an expiry only once the close is committed.
- * - `closed-sessions-are-not-served`: no request succeeds on a server that has applied the close of its session.
  */
-import type { ConnectRequest, ConnectResponse, ReplyHeader } from '#05-jute/records/proto.js';
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { hex, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
@@ -24,14 +21,15 @@ import { epochOf } from '#29-zab/epochs.js';
 import type { Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
 import type { Database } from '#32-storage/database.js';
 import { DurableState } from '#simulator/cluster/ensemble/durable-state.js';
+import { ReplyChecker } from '#simulator/cluster/ensemble/reply-checker.js';
 import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 
 export class StateChecker {
   /** The first violation. */
   violation: Violation | null = null;
   /** The configurations that have been activated, oldest first. */
   readonly configurations: QuorumVerifier[];
+  readonly replies: ReplyChecker;
   private readonly zoo: SimulatedEnsemble;
   private readonly checker: ZabChecker;
   private readonly disks: ReadonlyMap<ServerId, DurableState>;
@@ -39,8 +37,6 @@ export class StateChecker {
   private readonly broadcasts = new Map<ServerId, LeaderBroadcast>();
   /** The last zxid of the tree when each snapshot was begun. */
   private readonly snapshotStarts = new WeakMap<object, Zxid>();
-  /** The session of each client connection, if it was open when the client asked for it. */
-  private readonly sessions = new Map<number, SessionId>();
   /** The commit that was last found on a quorum of disks; null if a disk has changed since. */
   private checkedZxid: Zxid | null = null;
 
@@ -48,6 +44,7 @@ export class StateChecker {
     this.zoo = zoo;
     this.checker = checker;
     this.configurations = [zoo.verifier];
+    this.replies = new ReplyChecker(checker.history, (invariant, details) => this.fail(invariant, details));
     this.disks = new Map(zoo.members.map((member) => [member.id, new DurableState(member, checker)]));
     const diskByMachine = new Map(zoo.members.map(({ id, machine }) => [machine.name, this.disks.get(id)]));
     zoo.simulation.onEvent((event) => {
@@ -71,6 +68,11 @@ export class StateChecker {
   }
 
   onBroadcastStart(id: ServerId, broadcast: LeaderBroadcast): void {
+    const epochOfServer = (each: ServerId): bigint => this.zoo.member(each).peer?.epochs.current ?? 0n;
+    for (const [other, { server }] of this.broadcasts) {
+      if (epochOfServer(other) < epochOfServer(id))
+        server.readBarrier(() => this.fail('deposed-leaders-answer-no-sync', `server ${other} has answered one`));
+    }
     this.broadcasts.set(id, broadcast);
     if (!this.zoo.configuration.peer.reconfigEnabled && this.zoo.verifier.weightOf(id) === 0)
       this.fail('weightless-servers-do-not-lead', `server ${id} leads`);
@@ -91,31 +93,6 @@ export class StateChecker {
         else this.fail('acks-count-only-while-connected', `server ${leader} counts an ACK from server ${id}`);
       }
     }
-  }
-
-  /** Call this with each packet between a client and a server, when it is sent. */
-  onPacket({ packet, connection, from }: PacketEntry): void {
-    const { history } = this.checker;
-    const { header, record } = packet.details;
-    if (packet.kind === 'connectRequest') {
-      const { sessionId } = record as ConnectRequest;
-      if (history.isOpen(sessionId)) this.sessions.set(connection, sessionId);
-      return;
-    }
-    const response = packet.kind === 'connectResponse' ? (record as ConnectResponse) : null;
-    if (response && response.timeOut > 0) this.sessions.set(connection, response.sessionId);
-    const session = this.sessions.get(connection);
-    if (session === undefined) return;
-    const reply = packet.kind === 'reply' ? (header as ReplyHeader) : null;
-    const isExpiry = response ? response.timeOut <= 0 : reply?.err === ErrorCode.SessionExpired;
-    if (isExpiry && history.isOpen(session))
-      this.fail(
-        'expired-sessions-are-closed',
-        `${from} reports that session 0x${hex(session)} has expired, but it is open`,
-      );
-    const close = history.closes.get(session);
-    if (close && reply?.err === ErrorCode.OK && reply.zxid >= close.zxid && reply.xid !== close.cxid)
-      this.fail('closed-sessions-are-not-served', `${from} answers xid ${reply.xid} of session 0x${hex(session)}`);
   }
 
   private checkSnapshot(id: ServerId, { snapshotter, tree: { lastProcessedZxid } }: Database): void {
