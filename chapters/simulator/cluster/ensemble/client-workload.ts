@@ -14,6 +14,7 @@ import {
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 const REGISTERS = ['/one', '/two', '/three'];
+const BALLAST = '/ballast';
 const MAX_PAUSE_MS = 400;
 
 export interface ClientProfile {
@@ -22,6 +23,8 @@ export interface ClientProfile {
   readonly maxConcurrentRequests: number;
   /** Shorter values are padded to this length. */
   readonly valueBytes: number;
+  /** The size of a znode that only makes the tree large; 0 for none. */
+  readonly ballastBytes: number;
   readonly canBeReadOnly: boolean;
   /** It sometimes closes its session right behind a burst of requests, and opens another. */
   readonly closesSessions: boolean;
@@ -33,6 +36,7 @@ const DEFAULT_PROFILE: ClientProfile = {
   sessionTimeoutMs: 4000,
   maxConcurrentRequests: 4,
   valueBytes: 0,
+  ballastBytes: 0,
   canBeReadOnly: false,
   closesSessions: false,
 };
@@ -88,6 +92,7 @@ export class ClientWorkload {
   /** @returns false if the session ended before the final reads */
   private async runSession(zooKeeper: ZooKeeper, isNew: boolean): Promise<boolean> {
     if (isNew) for (const register of REGISTERS) await ignoreClientErrors(zooKeeper.create(register));
+    if (this.profile.ballastBytes > 0) await ignoreClientErrors(this.createBallast(zooKeeper));
     while (!this.isStopped) {
       const replies = Array.from({ length: 1 + this.random.integer(this.profile.maxConcurrentRequests) }, () =>
         this.sendRandomRequest(zooKeeper),
@@ -101,6 +106,10 @@ export class ClientWorkload {
     }
     const reads = REGISTERS.map((register) => zooKeeper.getData(register));
     return (await ignoreClientErrors(Promise.all([zooKeeper.sync(), ...reads]))) !== null;
+  }
+
+  private async createBallast(zooKeeper: ZooKeeper): Promise<void> {
+    if (!(await zooKeeper.exists(BALLAST))) await zooKeeper.create(BALLAST, ''.padEnd(this.profile.ballastBytes));
   }
 
   /** Unique, so that the checker can tell which request a transaction came from. */

@@ -32,6 +32,7 @@ export const FEATURES = [
   'heavy load',
   'long distances',
   'closing sessions',
+  'large snapshots',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -16,6 +16,9 @@ const NETWORKS = { ideal: IDEAL_NETWORK, normal: DEFAULT_NETWORK, faulty: FAULTY
 const LONG_DISTANCE_MS = [1, 80] as const;
 const MANY_FILES = { snapCount: 20, txnLogSizeLimitBytes: 2000 };
 
+/** A learner that misses a few writes needs a snapshot, which takes two slices and several round trips. */
+const LARGE_SNAPSHOTS = { server: { commitLogCount: 3, snapshotSizeFactor: -1 }, client: { ballastBytes: 0x4_0000 } };
+
 /** Bursts of requests that exceed these limits and fill these TCP windows. */
 const HEAVY_LOAD = {
   client: { maxConcurrentRequests: 24, valueBytes: 300 },
@@ -51,6 +54,7 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
       skipAcl: reconfig,
       readOnlyModeEnabled: has('read-only mode'),
       ...(plan.files === 'many' && MANY_FILES),
+      ...(has('large snapshots') && LARGE_SNAPSHOTS.server),
       ...(has('heavy load') && { ...HEAVY_LOAD.server, requestThrottleDropStale: random.withProbability(1 / 2) }),
     },
     peer: {
@@ -81,6 +85,8 @@ export function clientProfileOf({ features }: EnsemblePlan, index: number): Part
     // Below `syncLimit`, so that a deposed leader expires sessions before it notices that it has no quorum.
     ...(features.includes('short sessions') && { sessionTimeoutMs: 2 * TICK_MS }),
     ...(features.includes('heavy load') && HEAVY_LOAD.client),
+    // Through the small windows of a heavy load, the snapshot would take longer than `initLimit`.
+    ...(features.includes('large snapshots') && !features.includes('heavy load') && LARGE_SNAPSHOTS.client),
   };
 }
 
