@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest';
+import { withVersion } from '#14-leader-election/quorum-config.js';
+import { checkSessions } from '#29-zab/simulation/session-checker.js';
 import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
 
 /** Only a few seeds; coverage-marks.test.ts runs many more. */
@@ -13,4 +16,21 @@ test('the same seed gives the same run', async () => {
   const first = await textOf(9);
   expect(await textOf(9)).toBe(first);
   expect(await textOf(10)).not.toBe(first);
+});
+
+test('the checkers notice a configuration off the chain, and a write on a read-only connection', async () => {
+  const plan = createEnsemblePlan(1, { participants: 3, clients: 1, reconfig: true, script: [] });
+  const { zoo, stateChecker, transcript, checker, violation } = await runEnsemblePlan({ ...plan, durationMs: 3000 });
+  expect(violation).toBeNull();
+
+  const { membership } = zoo.member(1).peer ?? expect.unreachable();
+  Object.assign(membership, { current: withVersion(membership.committed, 5n, {}) });
+  stateChecker?.check();
+  expect(stateChecker?.violation?.invariant).toBe('configurations-form-one-chain');
+
+  for (const entry of transcript.entries) {
+    if (entry.kind === 'packet' && entry.packet.kind === 'connectResponse')
+      Object.assign(entry.packet.details.record ?? {}, { readOnly: true });
+  }
+  expect(checkSessions(transcript.entries, checker.history)?.invariant).toBe('read-only-servers-refuse-writes');
 });
