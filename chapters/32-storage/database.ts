@@ -233,8 +233,7 @@ export class Database {
     const earlier = recoverUpTo(this.disk, this.log, this.settings, last);
     // A fuzzy snapshot that was finished after `last` may hold effects of the transactions being discarded.
     if (earlier?.tree.lastProcessedZxid !== last || !earlier.isComplete) return false;
-    this.txnLog.close();
-    truncateLog(this.disk, this.log, this.settings, last, maxStoredBytes(this.settings));
+    this.withLogClosed(() => truncateLog(this.disk, this.log, this.settings, last, maxStoredBytes(this.settings)));
     this.installData(earlier);
     this.snapshotter.last = earlier.snapshot;
     return true;
@@ -251,8 +250,7 @@ export class Database {
     beginReplacement(this.disk, this.log, this.settings, await compareHistories(this.tree, data.tree, this.clock));
     // Once this file is durable, the replacement is decided: after a crash, the next startup finishes it.
     await this.snapshotter.write(data, { prefix: REPLACEMENT_PREFIX });
-    this.txnLog.close();
-    finishReplacement(this.disk, this.log, this.settings);
+    this.withLogClosed(() => finishReplacement(this.disk, this.log, this.settings));
     this.installData({ ...this.data, ...data });
   }
 
@@ -262,6 +260,17 @@ export class Database {
    */
   private async quiesce(): Promise<void> {
     await Promise.allSettled([this.snapshotter.finish(), this.lastFsync]);
+  }
+
+  /** After a failure only a restart can repair the files, so later commits report the same error, which stops the server. */
+  private withLogClosed(changeFiles: () => void): void {
+    this.txnLog.close();
+    try {
+      changeFiles();
+    } catch (error) {
+      this.txnLog.close(error);
+      throw error;
+    }
   }
 
   private installData(data: Database['data']): void {

@@ -4,6 +4,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { DiskError } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
@@ -199,6 +200,14 @@ describe('truncateTo', () => {
     write(database, 9, 10, 50);
     expect(nodesOf(await reopen())).toEqual(numbers(1, 10));
     proves('LS-1');
+  });
+
+  test('reports a disk error again when the role ends, so that the server stops', async () => {
+    const database = await open();
+    write(database, 1, 20);
+    machine.disk.faults.limitBytes = 0;
+    await expect(truncateTo(database, 7)).rejects.toThrow(DiskError);
+    await expect(simulation.settle(database.applyUncommitted([]))).rejects.toThrow(DiskError);
   });
 
   test('ignores snapshots taken after the target zxid', async () => {

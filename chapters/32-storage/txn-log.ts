@@ -136,9 +136,9 @@ export class TxnLog {
     }
   }
 
-  /** Discards the pending entries and makes every later commit fail. */
-  close(): void {
-    this.failure ??= new Error('the transaction log is closed');
+  /** Discards the pending entries and makes every later commit fail, with `cause` if there is one. */
+  close(cause?: unknown): void {
+    this.failure = cause ?? this.failure ?? new Error('the transaction log is closed');
     this.closeFile();
   }
 
