@@ -137,6 +137,27 @@ describe("a late write does not overwrite the session's later one", () => {
   });
 });
 
+// The closeSession waits in the throttler behind another client's write, while a second process resumes the session.
+test.each([1, 3])('a late closeSession on server %i also disconnects the client that has resumed there', async (id) => {
+  const zoo = await start({ server: { requestThrottleMaxRequests: 1 } });
+  const { simulation } = zoo;
+  const other = await zoo.settle(zoo.connect('other', { to: id }));
+  const first = await zoo.settle(zoo.connect('first', { to: id }));
+  for (const { machine } of zoo.members) if (machine.name !== `zoo${id}`) machine.freeze(300);
+  const blocker = other.create('/other');
+  await simulation.runFor(50);
+  first.close().catch(() => {});
+  await simulation.runFor(50);
+  simulation.machine('first').kill();
+  resume(zoo, first, 'second', id).catch(() => {});
+  await zoo.settle(blocker);
+  await simulation.runFor(100);
+
+  const { peer } = zoo.member(id);
+  expect(peer?.database.sessionTimeoutsMs.has(first.sessionId)).toBe(false);
+  expect(peer?.server?.cnxns.connections.map(({ session }) => session?.id)).not.toContain(first.sessionId);
+});
+
 describe('when a session moves from an observer to its master', () => {
   /** Server 1 stays down, so that server 2 is the master of observer 4. */
   const startWithObserver = (): Promise<SimulatedEnsemble> =>

@@ -109,6 +109,9 @@ export class RequestThrottler {
     }
     if (!this.hasCapacity) return false;
     this.dequeue();
+    // A closeSession from an earlier connection ends the session for the latest one too.
+    const latest = this.latestRequesters.get(request.session);
+    if (request.operation.session === 'ends' && latest !== requester) latest?.close();
     const { throttledOpWaitTimeMs: maxWaitMs } = this.settings;
     const isTimedOut =
       maxWaitMs > 0 && clock.monotonicMs() - request.receivedMs > maxWaitMs && !request.operation.isNeverThrottled;
