@@ -221,7 +221,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     if (notification === null || this.isShutDown) return;
     const { vote, config } = notification;
     // A server whose list of servers is out of date adopts the sender's. It shuts this election down and starts another.
-    if (this.attempt) this.extensions.adoptConfigs(sender, notification);
+    if (this.attempt) this.extensions.adoptConfigs(this.attempt, sender, notification);
     if (this.isShutDown) return;
     if (this.attempt && this.extensions.admit(this.attempt, sender, vote))
       this.onNotification(this.attempt, sender, vote);

@@ -112,6 +112,28 @@ describe('the remaining servers elect a leader', () => {
     await untilServing(zoo, [1, 2, 4]);
   });
 
+  // The same change, but servers 1 and 4 are killed after they have saved the proposal and before they have logged it.
+  // Server 4 is no more up to date than 2, and wins 1's vote only by its ID.
+  test('if a candidate with a weight only in the proposed configuration wins the tie', async () => {
+    const weights = (last: number): string[] => ['group.1=1:2:3:4', `weight.4=${last}`];
+    const { zoo, operator } = await start({ participants: 4, lines: weights(0) });
+    const { simulation } = zoo;
+    simulation.network.partition('zoo3', 'zoo2');
+    const stopKilling = simulation.onEvent((event) => {
+      const isSaved = event.kind === 'rename' && event.to.endsWith('.next') && event.machine !== 'zoo3';
+      if (isSaved) simulation.machine(event.machine).kill();
+    });
+    operator.reconfigure({ members: [...[1, 2, 3, 4].map((id) => line(id)), ...weights(1)] }).catch(() => {});
+    await simulation.runFor(500);
+    stopKilling();
+    zoo.member(3).crash();
+    await zoo.settle(Promise.all([1, 4].map((id) => zoo.member(id).start())));
+    expect(zoo.members.filter(hasProposal).map(({ id }) => id)).toEqual([1n, 4n]);
+    expect(new Set([1, 2, 4].map((id) => zoo.member(id).peer?.database.lastAppendedZxid)).size).toBe(1);
+
+    await untilServing(zoo, [1, 2, 4]);
+  });
+
   // Only leader 3 logs a reconfig that adds servers 4 and 5, and all three lose power. Servers 1 and 2 establish an
   // epoch without it. Server 2 then loses power and 3 returns, so that 1 and 3 are a quorum of the committed
   // configuration only.

@@ -68,11 +68,11 @@ export class ElectionExtensions<A extends Attempt> {
     return this.probe.voteToBroadcast(vote);
   }
 
-  adoptConfigs(sender: ServerId, notification: Notification): void {
+  adoptConfigs({ timeoutMs }: A, sender: ServerId, notification: Notification): void {
     const { peer, electorate, candidacy } = this.election;
     const { config, proposedConfig } = notification;
     if (config !== null && electorate.isNewerConfig(config)) peer.processNewerConfig?.(config);
-    else if (proposedConfig !== undefined && this.joiners.mustLearnOf(sender, notification, candidacy))
+    else if (proposedConfig !== undefined && this.joiners.mustLearnOf(sender, notification, candidacy, timeoutMs))
       peer.processProposedConfig?.(proposedConfig);
   }
 

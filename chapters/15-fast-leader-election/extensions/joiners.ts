@@ -34,16 +34,17 @@ export class Joiners {
   /**
    * Whether this server needs the proposal that a voter has sent: because it may be a joiner itself, or because the
    * voter's candidate is more up to date and has no vote as far as this server knows. A joiner's own word is not enough.
-   * If no voter has the proposal, it was not committed.
+   * If no voter has the proposal, it was not committed. A candidate that only wins the tie counts once the election has
+   * stalled, because the servers without the proposal might have been a quorum by themselves.
    */
-  mustLearnOf(sender: ServerId, { vote, config }: Notification, candidacy: Candidate): boolean {
+  mustLearnOf(sender: ServerId, { vote, config }: Notification, candidacy: Candidate, timeoutMs: number): boolean {
     const { verifiers } = this.electorate;
     const [committed] = verifiers;
     if (!committed.votingMembers.has(sender) || configVersionOf(config ?? '') !== committed.version) return false;
     if (!this.electorate.isVoter(this.self.id)) return true;
-    const isAhead =
-      vote.peerEpoch === candidacy.peerEpoch ? vote.zxid > candidacy.zxid : vote.peerEpoch > candidacy.peerEpoch;
-    return isAhead && verifiers.every((verifier) => verifier.weightOf(vote.leader) === 0);
+    const lead = vote.peerEpoch - candidacy.peerEpoch || vote.zxid - candidacy.zxid;
+    const isNeeded = lead > 0n || (lead === 0n && timeoutMs >= this.withdrawalTimeoutMs);
+    return isNeeded && verifiers.every((verifier) => verifier.weightOf(vote.leader) === 0);
   }
 
   /**
