@@ -236,7 +236,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     assumption: 'A leader can answer sync without confirming that it still has a quorum.',
     apache: 'seen by Jepsen',
     plan: { participants: 5, observers: 0, clients: 2, script: [2, 3, 4].flatMap(staleLeaderFaults) },
-    caughtBy: [FRESH_READ_AFTER_SYNC],
+    caughtBy: ['deposed-leaders-answer-no-sync', FRESH_READ_AFTER_SYNC],
     roles: defectiveRoles({
       createLeader: (member) => {
         const leader = new Leader(member);
