@@ -88,7 +88,7 @@ export class LeaderZooKeeperServer {
     this.dependencies = dependencies;
     this.stats = new LeaderStats(member);
     this.reconfig = member.quorumSettings.reconfigEnabled
-      ? new ReconfigCoordinator(member, learners, () => this.proposals.ackedZxids, onFailure)
+      ? new ReconfigCoordinator(member, learners, () => this.ackedZxids, onFailure)
       : null;
     const { createProposals = (sink) => new Proposals(member, epoch, sink) } = dependencies;
     this.proposals = createProposals({
@@ -117,6 +117,11 @@ export class LeaderZooKeeperServer {
       onFailure,
     });
     this.backlog = new ProposalBacklog(this.zkServer, this.log);
+  }
+
+  /** Read by name, because a learner's answer to lab 17 may keep this table private, or have none. */
+  get ackedZxids(): ReadonlyMap<ServerId, Zxid> {
+    return Reflect.get(this.proposals, 'ackedZxids') ?? new Map();
   }
 
   stop(): void {

@@ -56,11 +56,3 @@ test('the first answer to lab 2 gets the method that the server now calls', asyn
   const migrated = await migrate('2', first?.text as string);
   expect(countErrors(`${migrated}new WatchManager().entries();`)).toBe(0);
 });
-
-test('an answer to lab 17 that keeps its ACKs elsewhere gets the table that the server now reads', async () => {
-  const last = readReleasedAnswers(findLab(labs, '17')).find(({ release }) => release === 'a9b2abbe');
-  const migrated = await migrate('17', last?.text.replaceAll('ackedZxids', 'matchIndex') as string);
-  expect(
-    countErrors(`${migrated}export const count = (proposals: Proposals<LoggedTxn>) => proposals.ackedZxids.size;`),
-  ).toBe(0);
-});

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
 import { type Lab, projectWorkspace, readText } from '../project.node.js';
-import { addMissingMembers } from './compat/added-members.js';
+import { addWatchEntries } from './compat/watch-entries.js';
 import { type Edition, type LabSources, possibleEditions } from './edition.js';
 import { importedModules, moduleOf, sourcePathOf } from './modules.js';
 import { TABLES } from './releases.node.js';
@@ -13,7 +13,7 @@ const TIME_LIMIT_MS = 120_000;
 
 /** A current file, and so a migrated one, is returned as it is. */
 export async function migrateSource(lab: Lab, text: string): Promise<string> {
-  return addMissingMembers(await applyRenames(lab, text));
+  return addWatchEntries(await applyRenames(lab, text));
 }
 
 /** Changes only identifiers and import paths. */

@@ -88,7 +88,7 @@ export class StateChecker {
     this.checkCommits();
     for (const [leader, { server, learners }] of this.broadcasts) {
       const { syncedIds } = learners;
-      for (const [id, acked] of server.proposals.ackedZxids) {
+      for (const [id, acked] of server.ackedZxids) {
         if (id === leader || syncedIds.includes(id)) this.checkAck(leader, id, acked);
         else this.fail('acks-count-only-while-connected', `server ${leader} counts an ACK from server ${id}`);
       }

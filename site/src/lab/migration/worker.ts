@@ -1,12 +1,12 @@
 /** Migrates one file, and replies with its text, or with null after a failure. */
-import { addMissingMembers } from '../../../../labs/runner/migration/compat/added-members';
+import { addWatchEntries } from '../../../../labs/runner/migration/compat/watch-entries';
 import { possibleEditions } from '../../../../labs/runner/migration/edition';
 import { createTables } from '../../../../labs/runner/migration/rename-table';
 import { download, downloadCompiler } from '../compiler/download';
 import type { MigrationRequest, RenameIndex } from './protocol';
 
 addEventListener('message', async ({ data }: MessageEvent<MigrationRequest>) => {
-  postMessage(await migrateText(data).then(addMissingMembers, () => null));
+  postMessage(await migrateText(data).then(addWatchEntries, () => null));
 });
 
 async function migrateText({ text, lab, origin }: MigrationRequest): Promise<string> {
