@@ -44,7 +44,6 @@ const program = new Command('npm run diff --')
   });
 await program.parseAsync();
 
-/** @throws {InvalidArgumentError} if the string is not a non-negative integer */
 async function runAll({ seed, sequences, ...shape }: Options): Promise<number> {
   const properties = differentialProperties;
   await using apache = await startApacheServer({ config: differentialConfig, properties });

@@ -49,5 +49,3 @@ function parseTargets(names: string): string[] {
   if (unknown !== undefined) throw new InvalidArgumentError(`Unknown target "${unknown}"; --help lists the targets.`);
   return targets;
 }
-
-/** @throws {InvalidArgumentError} */

@@ -55,7 +55,6 @@ const program = new Command('npm run sim --')
   });
 await program.parseAsync();
 
-/** @throws {InvalidArgumentError} if the text is not a non-negative integer */
 /** @throws {InvalidArgumentError} if no defect reproduces that issue */
 function parseDefect(issue: string): EnsembleDefect {
   const defect = ENSEMBLE_DEFECTS.find(({ apache = '' }) => apache.split(', ').includes(issue.toUpperCase()));
