@@ -109,9 +109,7 @@ export class RequestThrottler {
     }
     if (!this.hasCapacity) return false;
     this.dequeue();
-    // A closeSession from an earlier connection ends the session for the latest one too.
-    const latest = this.latestRequesters.get(request.session);
-    if (request.operation.session === 'ends' && latest !== requester) latest?.close();
+    if (request.operation.session === 'ends') this.closeLaterConnection(request);
     const { throttledOpWaitTimeMs: maxWaitMs } = this.settings;
     const isTimedOut =
       maxWaitMs > 0 && clock.monotonicMs() - request.receivedMs > maxWaitMs && !request.operation.isNeverThrottled;
@@ -120,6 +118,12 @@ export class RequestThrottler {
       isTimedOut ? { ...request, operation: throttledOp, record: null, awaitsCommit: false } : request,
     );
     return true;
+  }
+
+  /** A closeSession from an earlier connection ends the session for the latest one too. */
+  private closeLaterConnection({ session, requester }: Request): void {
+    const latest = this.latestRequesters.get(session);
+    if (latest !== requester) latest?.close();
   }
 
   /** Precedes the admission, which can answer a request at once and so lead to another `wake`. */
