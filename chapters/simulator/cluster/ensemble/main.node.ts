@@ -2,7 +2,7 @@
  * `npm run sim`: runs simulated ensembles with clients under random faults. A run that violates an invariant is shrunk
  * to a minimal one and printed.
  */
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Help, InvalidArgumentError, Option } from 'commander';
 import { parseCount, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { COVERAGE_MARKS, countCoverageMarks } from '#simulator/cluster/ensemble/coverage-marks.js';
@@ -64,7 +64,7 @@ function parseDefect(issue: string): EnsembleDefect {
 
 /** @returns the exit code */
 async function showDefect(defect: EnsembleDefect): Promise<number> {
-  console.log(`Running servers that wrongly assume: ${defect.assumption}\n`);
+  print(`Running servers that wrongly assume: ${defect.assumption}\n`);
   const run = await findViolation(defect);
   if (run) await reportViolation(run, defect.roles);
   else console.log('No run violated an invariant, so the defect was not reproduced.');
@@ -85,8 +85,8 @@ async function runAll({ seed, runs, duration, show, changes, keepGoing }: Option
       await reportViolation(run);
       return 1;
     }
-    if (show) console.log(`${formatPlan(run.plan)}\n${DIAGRAM_LEGEND}\n\n${formatEnsembleDiagram(run)}`);
-    if (run.violation) console.log(`Seed ${seed + count}: ${formatViolation(run)}`);
+    if (show) printRun(run);
+    if (run.violation) print(`Seed ${seed + count}: ${formatViolation(run)}`);
     if (run.violation) failures++;
     for (const [mark, times] of countCoverageMarks(run)) tally.set(mark, (tally.get(mark) ?? 0) + times);
   }
@@ -102,9 +102,23 @@ function formatViolation({ violation }: EnsembleFaultRun): string {
 }
 
 async function reportViolation(run: EnsembleFaultRun, roles?: EnsembleDefect['roles']): Promise<void> {
-  console.log(`${formatViolation(run)}\n\n${formatPlan(run.plan)}\nShrinking to a minimal failing run…\n`);
+  print(`${formatViolation(run)}\n\n${formatPlan(run.plan)}\nShrinking to a minimal failing run…\n`);
   const smallest = await shrinkEnsemblePlan(run, roles);
-  console.log(
-    `${formatPlan(smallest.plan)}\n${DIAGRAM_LEGEND}\n\n${formatEnsembleDiagram(smallest)}\n${formatViolation(smallest)}`,
-  );
+  printRun(smallest);
+  print(formatViolation(smallest));
+}
+
+function printRun(run: EnsembleFaultRun): void {
+  print(`${formatPlan(run.plan)}\n${DIAGRAM_LEGEND}\n`);
+  console.log(formatEnsembleDiagram(run));
+}
+
+/** On a terminal, breaks long lines between words. The text of a fault stays to the right of its time. */
+function print(text: string): void {
+  const { columns = Number.POSITIVE_INFINITY } = process.stdout;
+  for (const line of text.split('\n')) {
+    const [time = ''] = line.match(/^ +\d+ ms: /) ?? [];
+    const rest = new Help().boxWrap(line.slice(time.length), columns - time.length);
+    console.log(time + rest.replaceAll('\n', `\n${' '.repeat(time.length)}`));
+  }
 }
