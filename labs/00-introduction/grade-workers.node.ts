@@ -1,10 +1,12 @@
 /** Starts the demos' worker processes, and prefixes each line of their output with the worker's name. */
+
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
+import { exitOnBrokenPipe } from '#runtime/node/broken-pipe.node.js';
 import { spawnManaged } from '#testing/processes/child-process.node.js';
-import { exitOnBrokenPipe, terminalTheme } from '../runner/report/terminal.node.js';
+import { terminalTheme } from '../runner/report/terminal.node.js';
 
 exitOnBrokenPipe();
 export const paint = terminalTheme({ ascii: process.argv.includes('--ascii') });

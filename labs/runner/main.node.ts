@@ -6,11 +6,13 @@
  *     npm run lab 11 hint            a command follows the lab number
  *     npm run lab 11 -- --check u3   flags follow --
  */
+
 import { CommanderError } from 'commander';
+import { exitOnBrokenPipe } from '#runtime/node/broken-pipe.node.js';
 import { explainSwallowedFlags } from './commands/npm-flags.js';
 import { COMMAND_FLAGS, createProgram, initialCwdLab, isLabName, normalizeArgs } from './commands/program.node.js';
 import { LabError, loadLabs, projectWorkspace } from './project.node.js';
-import { exitOnBrokenPipe, terminalTheme } from './report/terminal.node.js';
+import { terminalTheme } from './report/terminal.node.js';
 import { wrap } from './report/theme.js';
 import { lastLab } from './workspace/progress.node.js';
 

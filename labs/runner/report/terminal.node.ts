@@ -11,17 +11,6 @@ export function terminalTheme(options: { readonly ascii?: boolean } = {}, stream
   return new Theme(detectTerminal(options, stream));
 }
 
-/**
- * Exits quietly when the reader closes the pipe, as `head` does. The exit code is 1, because an unfinished run is not a
- * pass.
- */
-export function exitOnBrokenPipe(): void {
-  process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EPIPE') throw error;
-    process.exit(1);
-  });
-}
-
 function detectTerminal({ ascii = false }: { readonly ascii?: boolean }, stream: Stream): Terminal {
   const { env } = process;
   const columns = stream.columns ?? Number(env.COLUMNS ?? DEFAULT_WIDTH);

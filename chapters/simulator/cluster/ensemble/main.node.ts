@@ -3,6 +3,7 @@
  * to a minimal one and printed.
  */
 import { Command, Help, InvalidArgumentError, Option } from 'commander';
+import { exitOnBrokenPipe } from '#runtime/node/broken-pipe.node.js';
 import { parseCount, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { COVERAGE_MARKS, countCoverageMarks } from '#simulator/cluster/ensemble/coverage-marks.js';
@@ -53,6 +54,7 @@ const program = new Command('npm run sim --')
     const runs = options.runs ?? (options.duration === undefined ? defaultRuns : Number.POSITIVE_INFINITY);
     process.exitCode = options.defect ? await showDefect(options.defect) : await runAll({ ...options, runs });
   });
+exitOnBrokenPipe();
 await program.parseAsync();
 
 /** @throws {InvalidArgumentError} if no defect reproduces that issue */
