@@ -4,6 +4,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import { DataTree } from '#01-data-model/data-tree.js';
+import { parentPath } from '#01-data-model/node-path.js';
 import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
@@ -17,6 +18,9 @@ export interface NodeState {
   readonly data: Buffer | null | undefined;
 }
 
+/** In place of a path, this names the list of the znode's children. */
+export const childrenKey = (path: string): string => `children of ${path}`;
+
 export class CommittedHistory {
   /** The header of the transaction that closed each session. */
   readonly closes = new Map<SessionId, Transaction['header']>();
@@ -26,14 +30,17 @@ export class CommittedHistory {
   private readonly data: TreeAndSessions;
 
   constructor() {
-    const tree = DataTree.fresh({ extendedTypes: false });
+    const tree = DataTree.fresh({ extendedTypes: true });
     const recordState = (path: string, zxid: Zxid): void => {
       const state = { zxid, data: tree.get(path)?.data };
       const versions = this.nodeStates.get(path);
       if (versions) versions.push(state);
       else this.nodeStates.set(path, [state]);
     };
-    tree.listener = { nodeCreated: recordState, nodeDeleted: recordState, dataChanged: recordState };
+    const recordWithParent = (path: string, zxid: Zxid): void => {
+      for (const key of [path, childrenKey(parentPath(path) || '/')]) recordState(key, zxid);
+    };
+    tree.listener = { nodeCreated: recordWithParent, nodeDeleted: recordWithParent, dataChanged: recordState };
     this.data = { tree, sessionTimeoutsMs: new Map() };
   }
 

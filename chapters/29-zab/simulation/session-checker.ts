@@ -11,16 +11,17 @@
  * - `read-your-writes` and `monotonic-reads`, even after it moves to another server.
  * - `reads-after-sync-are-up-to-date`: it sees every write that was acknowledged, to any client, before the sync was
  *   sent.
- * - `no-watch-is-lost`: a client gets the watch event for a change before it can read the changed znode.
+ * - `no-watch-is-lost`: a client gets the watch event for a change before it can read the changed znode or its children.
  *
  * A server in read-only mode promises none of this, only that it refuses writes (`read-only-servers-refuse-writes`).
  */
 import type { Buffer } from 'node:buffer';
 import type { ConnectRequest, ConnectResponse, WatcherEvent } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { EventType } from '#06-network-protocol/event-types.js';
 import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { CommittedHistory } from '#29-zab/simulation/committed-history.js';
+import { type CommittedHistory, childrenKey } from '#29-zab/simulation/committed-history.js';
 import { checkWriteOrder, isResultOf } from '#29-zab/simulation/write-order.js';
 import type { Violation } from '#29-zab/simulation/zab-checker.js';
 import { type Exchange, extractExchanges } from '#simulator/cluster/server/exchanges.js';
@@ -71,8 +72,9 @@ type CompletedExchange = Exchange & { readonly repliedMs: number };
 
 const isCompleted = (exchange: Exchange): exchange is CompletedExchange => exchange.repliedMs !== null;
 
-/** Closing a local session takes no transaction, and a client cannot tell which kind of session it has. */
-const isReplicated = ({ opcode }: Exchange): boolean => opcode !== OpCode.closeSession;
+/** A throttled request takes no transaction. Nor does closing a local session, which a client cannot tell from another. */
+const isReplicated = ({ opcode, error }: Exchange): boolean =>
+  opcode !== OpCode.closeSession && error !== ErrorCode.ThrottledOp;
 
 /** Checks that a write or a sync is ordered after every write that was acknowledged before it was sent. */
 function checkRealTimeOrder(exchange: Exchange, latestWriteBefore: (ms: number) => Exchange | null): Violation | null {
@@ -122,7 +124,10 @@ class SessionView {
   }
 
   onWatchEvent({ packet }: PacketEntry): void {
-    this.watches.delete((packet.details.record as WatcherEvent).path ?? '');
+    const { type, path } = packet.details.record as WatcherEvent;
+    if (type !== EventType.NodeChildrenChanged) this.watches.delete(path ?? '');
+    if (type === EventType.NodeChildrenChanged || type === EventType.NodeDeleted)
+      this.watches.delete(childrenKey(path ?? ''));
   }
 
   checkReply(exchange: Exchange): Violation | null {
@@ -136,7 +141,8 @@ class SessionView {
     this.lastSeenZxid = exchange.zxid;
     if (exchange.isWrite) this.lastWrittenZxid = exchange.zxid;
     const { path, watch } = (exchange.request ?? {}) as { path?: string; watch?: boolean };
-    if (watch && path && exchange.error === ErrorCode.OK) this.watches.set(path, exchange.zxid);
+    if (watch && path && exchange.error === ErrorCode.OK)
+      this.watches.set(exchange.opcode === OpCode.getChildren2 ? childrenKey(path) : path, exchange.zxid);
     return null;
   }
 

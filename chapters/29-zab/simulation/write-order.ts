@@ -15,7 +15,7 @@ export function isResultOf({ body }: Transaction, request: object | null): boole
   return hasFailed(body) || body.type === OpCode.reconfig || dataIn(body.record) === dataIn(request);
 }
 
-const hasFailed = (body: TxnBody): boolean =>
+export const hasFailed = (body: TxnBody): boolean =>
   body.type === OpCode.error || (body.type === OpCode.multi && body.record.steps.some(hasFailed));
 
 /** The data of a write, or of a multi's first step. */

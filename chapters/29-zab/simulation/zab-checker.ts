@@ -11,7 +11,9 @@
  * When a quorum persists a new leader's history, all of that history is committed, including proposals that the
  * previous leader never committed.
  */
-import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { hex, NO_SESSION, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { encodeTransaction } from '#06-network-protocol/txn.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { CommittedHistory } from '#29-zab/simulation/committed-history.js';
@@ -27,6 +29,8 @@ export interface Violation {
   /** When it was detected. Default: at the end of the run. */
   readonly atMs?: number;
 }
+
+export type ReportViolation = (invariant: string, details: string) => void;
 
 type EventOf<K extends ZabEvent['kind']> = ZabEvent & { readonly kind: K };
 
@@ -70,6 +74,7 @@ export class ZabChecker {
     else if (event.kind === 'proposes') this.onPropose(event);
     else if (event.kind === 'logs') this.onLog(event);
     else if (event.kind === 'delivers') this.onDeliver(event);
+    else if (event.kind === 'restores') this.onRestore(event);
   }
 
   private check(invariant: string, holds: boolean, details: () => string): void {
@@ -81,7 +86,7 @@ export class ZabChecker {
     const otherLeader = leaderByEpoch.get(epoch);
     this.check(
       'one-leader-per-epoch',
-      !otherLeader,
+      !otherLeader || epoch === 0n,
       () => `servers ${otherLeader} and ${server} both led in epoch ${epoch}`,
     );
     leaderByEpoch.set(epoch, server);
@@ -99,6 +104,15 @@ export class ZabChecker {
     );
     for (const txn of uncommitted) history.add(txn);
     this.inheritedCount += uncommitted.length;
+    // A standalone server assigns the zxids again that it has lost in a crash.
+    if (epoch === 0n) for (const lost of this.proposals.keys()) if (lost > last) this.proposals.delete(lost);
+  }
+
+  /** Only the place of a restore in the order is checked, so a transaction without any effect stands in for it. */
+  private onRestore({ last: zxid, previous }: EventOf<'restores'>): void {
+    const header = { clientId: NO_SESSION, cxid: 0, zxid, time: 0, type: OpCode.error };
+    const bytes = encodeTransaction({ header, body: { type: OpCode.error, record: { err: 0 } }, digest: null });
+    this.proposals.set(zxid, { zxid, bytes, previous });
   }
 
   private onFollowing({ server, last }: EventOf<'follows'>): void {

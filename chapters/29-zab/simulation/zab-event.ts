@@ -3,9 +3,10 @@
  * it sends: `instrumentMember` sits between a role and its database.
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import { encodeTransaction } from '#06-network-protocol/txn.js';
+import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { withOverrides } from '#29-zab/simulation/with-overrides.js';
+import { intercept, withOverrides } from '#29-zab/simulation/with-overrides.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Database } from '#32-storage/database.js';
 
@@ -24,6 +25,8 @@ export type ZabEvent = {
   | { readonly kind: 'truncates'; readonly to: Zxid }
   /** The server installs a snapshot from its leader. */
   | { readonly kind: 'installs a snapshot'; readonly last: Zxid }
+  /** A new leader replaces its data with a backup, which counts as the first transaction of its epoch. */
+  | { readonly kind: 'restores'; readonly last: Zxid; readonly previous: Zxid }
 );
 
 /** @returns a view of the member that emits an event for everything that a role does to its database */
@@ -56,8 +59,10 @@ export function instrumentMember(
       return isTruncated;
     },
     replaceWith: async (data) => {
+      const { lastProcessedZxid: last } = data.tree;
+      if (isLeader) emit({ kind: 'restores', server, last, previous: database.lastAppendedZxid });
       await database.replaceWith(data);
-      emit({ kind: 'installs a snapshot', server, last: data.tree.lastProcessedZxid });
+      if (!isLeader) emit({ kind: 'installs a snapshot', server, last });
     },
   };
   return {
@@ -69,4 +74,21 @@ export function instrumentMember(
       member.onEpochEstablished(epoch);
     },
   };
+}
+
+/** Makes a standalone server that has just started emit the events of a leader, whose epoch is always 0. */
+export function instrumentStandalone(database: Database, emit: (event: ZabEvent) => void): void {
+  const server = serverId(1n);
+  const emitStart = (): void => emit({ kind: 'leads', server, epoch: 0n, last: database.tree.lastProcessedZxid });
+  intercept(database, 'append', (append, transaction) => {
+    const txn = { zxid: transaction.header.zxid, bytes: encodeTransaction(transaction) };
+    emit({ kind: 'proposes', server, txn, previous: database.lastAppendedZxid });
+    append();
+  });
+  intercept(database, 'apply', (apply, { header }) => {
+    emit({ kind: 'delivers', server, zxid: header.zxid, previous: database.tree.lastProcessedZxid });
+    return apply();
+  });
+  intercept(database, 'replaceWith', (replace) => replace().then(emitStart));
+  emitStart();
 }

@@ -90,9 +90,8 @@ export class SimulatedMachine {
     this.incarnation.freeze(forMs);
   }
 
-  /** Stalls the disk. A program that makes a blocking disk call during the stall is paused too. */
-  stallDisk(forMs: number): void {
-    const { faults } = this.disk;
+  /** Stalls a device, by default the first. A program that makes a blocking call to it meanwhile is paused too. */
+  stallDisk(forMs: number, faults = this.disk.faults): void {
     faults.stalledUntilMs = Math.max(faults.stalledUntilMs, this.network.timeline.nowMs + forMs);
   }
 

@@ -21,7 +21,7 @@ const STABLE = 'a-healthy-ensemble-is-stable';
 export async function checkCalmPeriod(zoo: SimulatedEnsemble): Promise<Violation | null> {
   const { simulation } = zoo;
   const startMs = simulation.nowMs;
-  const servers = zoo.members.filter(({ peer }) => peer !== null);
+  const servers = zoo.members.filter(({ process }) => process !== null);
   const clients = await zoo
     .settle(Promise.all(servers.map(({ id }) => visitServer(zoo, Number(id)))))
     .catch((error: Error) => error);
@@ -31,14 +31,14 @@ export async function checkCalmPeriod(zoo: SimulatedEnsemble): Promise<Violation
   const movedId = await zoo.settle(moveSession(zoo, servers)).catch((error: Error) => error);
   if (movedId instanceof Error) return { invariant: STABLE, details: `a session could not move: ${movedId.message}` };
   await simulation.runFor(SESSION_TIMEOUT_MS + EXPIRY_DELAY_MS);
-  if (!servers[0]?.peer?.database.sessionTimeoutsMs.has(movedId))
+  if (!servers[0]?.database?.sessionTimeoutsMs.has(movedId))
     return { invariant: 'sessions-last-for-their-timeout', details: `session 0x${hex(movedId)} has expired` };
-  for (const [index, { id, peer, events }] of servers.entries()) {
+  for (const [index, { id, database, server, events }] of servers.entries()) {
     const { sessionId } = clients[index] as ZooKeeper;
     const session = `session 0x${hex(sessionId)} on server ${id}`;
     if (events.some(({ atMs }) => atMs > startMs)) return { invariant: STABLE, details: `server ${id} lost its role` };
-    const isOpen = peer?.database.sessionTimeoutsMs.has(sessionId);
-    const isConnected = peer?.server?.cnxns.connections.some((cnxn) => cnxn.session?.id === sessionId);
+    const isOpen = database?.sessionTimeoutsMs.has(sessionId);
+    const isConnected = server?.cnxns.connections.some((cnxn) => cnxn.session?.id === sessionId);
     if (index === victim && (isOpen || isConnected))
       return { invariant: 'silent-sessions-expire', details: `${session} is still open or connected` };
     if (index !== victim && !isOpen) return { invariant: STABLE, details: `${session} has expired` };

@@ -12,6 +12,7 @@ import {
   type SimulatedEnsemble,
   type ZooKeeper,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { sendTreeRequest, TWINS } from '#simulator/cluster/ensemble/tree-requests.js';
 
 const REGISTERS = ['/one', '/two', '/three'];
 const BALLAST = '/ballast';
@@ -28,6 +29,8 @@ export interface ClientProfile {
   readonly canBeReadOnly: boolean;
   /** It sometimes closes its session right behind a burst of requests, and opens another. */
   readonly closesSessions: boolean;
+  /** Half of its requests come from `sendTreeRequest`. */
+  readonly reshapesTree: boolean;
 }
 
 const DEFAULT_PROFILE: ClientProfile = {
@@ -39,6 +42,7 @@ const DEFAULT_PROFILE: ClientProfile = {
   ballastBytes: 0,
   canBeReadOnly: false,
   closesSessions: false,
+  reshapesTree: false,
 };
 
 export class ClientWorkload {
@@ -92,7 +96,10 @@ export class ClientWorkload {
   /** @returns false if the session ended before the final reads */
   private async runSession(zooKeeper: ZooKeeper, isNew: boolean): Promise<boolean> {
     if (isNew) for (const register of REGISTERS) await ignoreClientErrors(zooKeeper.create(register));
+    // The ballast comes between the twins, so that a snapshot writes them in different slices.
+    if (this.profile.reshapesTree) await ignoreClientErrors(zooKeeper.create(TWINS[0]));
     if (this.profile.ballastBytes > 0) await ignoreClientErrors(this.createBallast(zooKeeper));
+    if (this.profile.reshapesTree) await ignoreClientErrors(zooKeeper.create(TWINS[1]));
     while (!this.isStopped) {
       const replies = Array.from({ length: 1 + this.random.integer(this.profile.maxConcurrentRequests) }, () =>
         this.sendRandomRequest(zooKeeper),
@@ -118,6 +125,8 @@ export class ClientWorkload {
   }
 
   private async sendRandomRequest(zooKeeper: ZooKeeper): Promise<unknown> {
+    if (this.profile.reshapesTree && this.profile.isWriter && this.random.integer(2) === 0)
+      return sendTreeRequest(zooKeeper, this.random, this.nextValue());
     const register = REGISTERS[this.random.integer(REGISTERS.length)] as string;
     switch (this.random.integer(this.profile.isWriter ? 8 : 3)) {
       case 0:

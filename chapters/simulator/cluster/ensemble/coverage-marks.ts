@@ -2,7 +2,8 @@
  * Coverage marks for simulated ensembles. A run that never reaches a hard case proves nothing, so the tests require
  * each of these to occur.
  */
-import type { ConnectResponse } from '#05-jute/records/proto.js';
+import type { ConnectResponse, ReplyHeader } from '#05-jute/records/proto.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
@@ -34,6 +35,13 @@ export const COVERAGE_MARKS = [
   'a leader ran out of zxids',
   'a fault struck at a step of the protocol',
   'the ensemble recovered without a lost server',
+  'a copy of a disk was recovered after a power loss',
+  'a server refused to start until its files were repaired',
+  'a backup was taken',
+  'a backup was restored',
+  'old files were purged',
+  'a container or TTL node was deleted',
+  'a request was throttled',
 ] as const;
 
 export type CoverageMark = (typeof COVERAGE_MARKS)[number];
@@ -47,6 +55,7 @@ export function countCoverageMarks(run: EnsembleFaultRun): ReadonlyMap<CoverageM
   countServerMarks(run, count);
   countSessionMarks(run, count);
   countMembershipMarks(run, count);
+  countStorageMarks(run, count);
   return counts;
 }
 
@@ -98,6 +107,8 @@ function countSessionMarks({ transcript, checker, events }: EnsembleFaultRun, co
     if (entry.kind !== 'packet') continue;
     const { packet, from, to } = entry;
     if (packet.kind === 'event') count('a watch fired');
+    if (packet.kind === 'reply' && (packet.details.header as ReplyHeader).err === ErrorCode.ThrottledOp)
+      count('a request was throttled');
     if (packet.kind === 'connectResponse') {
       const { sessionId, timeOut, readOnly } = packet.details.record as ConnectResponse;
       if (timeOut === 0) count('a server reported that a session had expired');
@@ -115,6 +126,7 @@ function countSessionMarks({ transcript, checker, events }: EnsembleFaultRun, co
     const write = `${header.clientId} ${header.cxid}`;
     if (header.cxid > 0 && writes.has(write)) count('a client resumed its session and reused an xid');
     writes.add(write);
+    if (body.type === OpCode.deleteContainer) count('a container or TTL node was deleted');
     if (body.type !== OpCode.closeSession) continue;
     // A cxid of 0 means that no client requested the close.
     if (header.cxid === 0) count('a session expired');
@@ -128,6 +140,16 @@ function countMembershipMarks({ zoo, stateChecker, faults }: EnsembleFaultRun, c
     if ([...votingMembers.keys()].some((id) => !zoo.verifier.allMembers.has(id))) count('a new server became a voter');
   }
   count('the ensemble recovered without a lost server', Math.sign(faults.lostServers.size));
+}
+
+function countStorageMarks({ zoo, stateChecker, faults, backupJob }: EnsembleFaultRun, count: MarkCounter): void {
+  for (const recovery of stateChecker?.recoveries.values() ?? [])
+    count('a copy of a disk was recovered after a power loss', recovery.count);
+  count('a server refused to start until its files were repaired', faults.refusalCount);
+  count('a backup was taken', backupJob?.counts.snapshot ?? 0);
+  count('a backup was restored', backupJob?.counts.restore ?? 0);
+  const logEntries = zoo.members.flatMap(({ machine }) => machine.logEntries);
+  count('old files were purged', logEntries.filter(({ message }) => message.startsWith('purged')).length);
 }
 
 const opcodeOf = ({ packet }: PacketEntry): unknown => (packet.details.header as { type?: number } | null)?.type;

@@ -20,6 +20,7 @@ const ZXID_OFFSET = ENTRY_PREFIX_BYTES + 12;
 export class DurableState {
   private readonly disk: SimulatedDisk;
   private readonly dataDir: string;
+  private readonly dataLogDir: string;
   private readonly checker: ZabChecker;
   /** Where the last entry of each log began when it was read, so that the next read can continue there. */
   private readonly lastEntryOffsets = new WeakMap<SimulatedFile, number>();
@@ -28,6 +29,7 @@ export class DurableState {
   constructor({ machine, configuration }: SimulatedMember, checker: ZabChecker) {
     this.disk = machine.disk;
     this.dataDir = configuration.server.dataDir;
+    this.dataLogDir = configuration.server.dataLogDir;
     this.checker = checker;
   }
 
@@ -62,14 +64,14 @@ export class DurableState {
 
   private readLastZxid(): Zxid {
     const { namespace } = this.disk;
-    const directory = `${this.dataDir}/${VERSION_DIR}`;
-    const names = namespace.list(directory, 'durable');
+    const directory = `${this.dataLogDir}/${VERSION_DIR}`;
+    const names = namespace.list(`${this.dataDir}/${VERSION_DIR}`, 'durable');
     for (const name of names.filter((each) => each.startsWith(REPLACEMENT_PREFIX))) {
       const replacement = parseSnapshotName(name.slice(REPLACEMENT_PREFIX.length));
       if (replacement) return replacement.zxid;
     }
     const snapshotZxid = sortSnapshotNames(names)[0]?.zxid ?? NO_ZXID;
-    for (const { name } of sortLogNames(names).reverse()) {
+    for (const { name } of sortLogNames(namespace.list(directory, 'durable')).reverse()) {
       const logZxid = this.lastZxidIn(namespace.getDurable(`${directory}/${name}`) as SimulatedFile);
       if (logZxid !== null) return logZxid > snapshotZxid ? logZxid : snapshotZxid;
     }

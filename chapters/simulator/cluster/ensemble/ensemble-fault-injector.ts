@@ -1,6 +1,7 @@
 /** Injects the faults of a plan into a simulated ensemble, and heals them. */
 
 import { FaultInjector, type FaultTarget } from '#simulator/cluster/election/fault-injector.js';
+import { DiskFaultInjector } from '#simulator/cluster/ensemble/disk-fault-injector.js';
 import type { Stall } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import { aimAt, MAX_FAULT_MS, skewedMs } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import type { EnsembleFault, EnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
@@ -10,33 +11,34 @@ import {
   type SimulatedEnsemble,
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { type DiskFaults, HEALTHY_DISK } from '#simulator/world/disk/simulated-disk.js';
 
 /** How often a pending disk wipe checks whether the servers have converged. */
 const POLL_INTERVAL_MS = 500;
 /** Longer than any fsync takes. */
 const FINAL_RESTART_DELAY_MS = 10_000;
 const GRADUAL_FAILURE_MS = 1000;
-const MAX_FREE_BYTES = 4000;
 const SLOW_CLIENT_MS = [50, 600] as const;
 /** About the time that a new connection's handshake takes. */
 const MAX_OVERTAKEN_MS = 8;
 
-const SLOW_DISK: Partial<DiskFaults> = { syncMs: [5, 300], writeMs: [5, 100] };
-
+type StepFault = Extract<EnsembleFault, { readonly kind: `${string} at a disk step` }>;
 type ClientFault = Extract<EnsembleFault, { readonly client: number }>;
 
 export class EnsembleFaultInjector {
   /** The number of disks that were replaced with empty ones. */
   wipedDisks = 0;
+  /** The number of times that a server refused to start until its files were repaired. */
+  refusalCount = 0;
   /** The number of times that a trigger has fired. */
   triggeredCount = 0;
   /** The servers that have crashed for good. */
   readonly lostServers = new Set<SimulatedMember>();
   /** Restarts the process on a client machine. */
   restartClient: (name: string) => void = () => {};
+  /** Called when a server's disk has been replaced. */
+  onWipe: (member: SimulatedMember) => void = () => {};
   private readonly zoo: SimulatedEnsemble;
-  private readonly disks: EnsemblePlan['disks'];
+  private readonly disks: ReadonlyMap<SimulatedMember, DiskFaultInjector>;
   private readonly clients: readonly string[];
   private readonly isConverged: () => boolean;
   private readonly baseInjector: FaultInjector;
@@ -44,6 +46,8 @@ export class EnsembleFaultInjector {
   private readonly armed = new Map<EnsembleFault, number>();
   /** The number of the machine that each of them has struck last. */
   private readonly victims = new Map<EnsembleFault, number | undefined>();
+  /** The ends of the partitions that wait for a session to expire. */
+  private readonly expiryWaiters: (() => void)[] = [];
   private isStopped = false;
 
   /**
@@ -58,9 +62,9 @@ export class EnsembleFaultInjector {
     isConverged: () => boolean,
   ) {
     this.zoo = zoo;
-    this.disks = disks;
+    const { random } = zoo.simulation;
+    this.disks = new Map(zoo.members.map((each) => [each, new DiskFaultInjector(each, random, disks === 'slow')]));
     this.clients = clients;
-    for (const { machine } of zoo.members) if (disks === 'slow') Object.assign(machine.disk.faults, SLOW_DISK);
     this.isConverged = isConverged;
     const servers = new Map(zoo.members.map((member) => [member.id, this.toFaultTarget(member)]));
     const server = (id: number | bigint): FaultTarget => servers.get(zoo.member(id).id) as FaultTarget;
@@ -81,6 +85,7 @@ export class EnsembleFaultInjector {
 
   /** Fires the triggers that wait for this step of the protocol. */
   onOccurrence(occurrence: Occurrence | null): void {
+    if (occurrence?.event === 'a session expires') for (const heal of this.expiryWaiters.splice(0)) heal();
     for (const [fault, count] of this.armed) {
       const { trigger } = fault;
       if (occurrence === null || trigger?.event !== occurrence.event) continue;
@@ -132,8 +137,20 @@ export class EnsembleFaultInjector {
         }
         return;
       case 'interrupted start':
+        zoo.member(fault.server).crash();
         this.interruptStart(zoo.member(fault.server), fault.afterSteps);
         scheduleUndo(() => this.start(zoo.member(fault.server)));
+        return;
+      case 'kill':
+        zoo.member(fault.server).kill();
+        scheduleUndo(() => this.start(zoo.member(fault.server)));
+        return;
+      case 'crash at a disk step':
+      case 'kill at a disk step':
+        this.interruptStep(zoo.member(fault.server), fault);
+        return;
+      case 'rotten byte':
+        this.diskOf(fault.server).rot();
         return;
       case 'permanent crash':
         this.lose(zoo.member(fault.server));
@@ -158,15 +175,18 @@ export class EnsembleFaultInjector {
         this.wipe(zoo.member(fault.server));
         return;
       case 'stalled disk':
-        zoo.member(fault.server).machine.stallDisk(fault.forMs);
+        this.diskOf(fault.server).stall(fault.forMs);
         return;
       case 'other disks stalled':
-        for (const { id, machine } of zoo.members) if (Number(id) !== fault.server) machine.stallDisk(fault.forMs);
+        for (const [{ id }, disk] of this.disks) if (Number(id) !== fault.server) disk.stall(fault.forMs);
         return;
       case 'fsync error':
+      case 'write error':
+      case 'directory fsync error':
+      case 'metadata error':
       case 'full disk':
       case 'slow disk':
-        this.injectDiskFault(zoo.member(fault.server), fault.kind);
+        this.diskOf(fault.server).inject(fault.kind);
         scheduleUndo(() => this.repair(zoo.member(fault.server)));
         return;
       default:
@@ -186,6 +206,10 @@ export class EnsembleFaultInjector {
     else if (fault.kind === 'client partition') {
       network.isolate(client);
       simulation.schedule(fault.forMs, () => network.heal(client));
+    } else if (fault.kind === 'partition until an expiry') {
+      network.isolate(client);
+      this.expiryWaiters.push(() => simulation.schedule(fault.forMs, () => network.heal(client)));
+      simulation.schedule(MAX_FAULT_MS, () => network.heal(client));
     } else if (fault.kind === 'slow client') {
       setLatencies(SLOW_CLIENT_MS);
       simulation.schedule(fault.forMs, () => setLatencies(network.conditions.latencyMs));
@@ -200,7 +224,7 @@ export class EnsembleFaultInjector {
   private failGradually(member: SimulatedMember): void {
     const { simulation } = this.zoo;
     const { machine } = member;
-    machine.stallDisk(GRADUAL_FAILURE_MS);
+    for (const device of machine.disk.devices) machine.stallDisk(GRADUAL_FAILURE_MS, device);
     for (const peer of this.machines) {
       const silence = (): void => {
         simulation.schedule(MAX_FAULT_MS, simulation.network.stallConnections(machine.name, peer));
@@ -267,29 +291,45 @@ export class EnsembleFaultInjector {
     this.zoo.simulation.schedule(POLL_INTERVAL_MS, () => this.reviveUntilQuorum());
   }
 
-  private injectDiskFault(
-    { machine: { disk } }: SimulatedMember,
-    kind: 'fsync error' | 'full disk' | 'slow disk',
-  ): void {
-    if (kind === 'fsync error') disk.faults.failSyncs = 1;
-    else if (kind === 'slow disk') Object.assign(disk.faults, SLOW_DISK);
-    else disk.faults.limitBytes = disk.usedBytes + this.zoo.simulation.random.integer(MAX_FREE_BYTES);
+  private diskOf(id: number | bigint): DiskFaultInjector {
+    return this.disks.get(this.zoo.member(id)) as DiskFaultInjector;
   }
 
   private interruptStart(member: SimulatedMember, afterSteps: number): void {
-    member.crash();
     this.start(member);
+    this.afterDiskSteps(member, afterSteps, () => member.crash());
+  }
+
+  private interruptStep(member: SimulatedMember, fault: StepFault): void {
+    const { simulation } = this.zoo;
+    const recoverySteps = fault.kind === 'kill at a disk step' ? fault.recoverySteps : null;
+    const restart = (): void => {
+      if (recoverySteps !== null)
+        this.afterDiskSteps(member, recoverySteps, () => stop('crash', () => this.start(member)));
+      this.start(member);
+    };
+    const stop = (how: 'kill' | 'crash', next: () => void): void => {
+      simulation.schedule(fault.forMs, next);
+      member[how]();
+    };
+    this.afterDiskSteps(member, fault.afterSteps, () =>
+      stop(fault.kind === 'kill at a disk step' ? 'kill' : 'crash', restart),
+    );
+  }
+
+  /** Strikes in the middle of a blocking sequence of disk calls too, which a timer cannot. */
+  private afterDiskSteps({ machine }: SimulatedMember, count: number, strike: () => void): void {
     let steps = 0;
     const stopListening = this.zoo.simulation.onEvent((event) => {
-      const isStep = 'path' in event && event.machine === member.machine.name;
-      if (!this.isStopped && (!isStep || steps++ < afterSteps)) return;
+      const isStep = 'path' in event && event.machine === machine.name;
+      if (!this.isStopped && (!isStep || steps++ < count)) return;
       stopListening();
-      if (!this.isStopped) member.crash();
+      if (!this.isStopped) strike();
     });
   }
 
   private repair(member: SimulatedMember): void {
-    Object.assign(member.machine.disk.faults, HEALTHY_DISK, this.disks === 'slow' ? SLOW_DISK : {});
+    this.diskOf(member.id).repair();
     this.start(member);
   }
 
@@ -302,6 +342,7 @@ export class EnsembleFaultInjector {
     member.crash();
     member.machine.disk.replace();
     this.wipedDisks++;
+    this.onWipe(member);
     this.start(member);
   }
 
@@ -310,8 +351,13 @@ export class EnsembleFaultInjector {
   }
 
   private start(member: SimulatedMember): void {
-    // The error is available in `member.failure`.
-    if (member.peer === null && !this.lostServers.has(member)) member.start().catch(() => {});
+    if (member.process !== null || this.lostServers.has(member)) return;
+    // Any other error is available in `member.failure`.
+    member.start().catch((error) => {
+      if (member.failure !== error || !this.diskOf(member.id).repairFiles(error)) return;
+      this.refusalCount++;
+      this.start(member);
+    });
   }
 
   private toFaultTarget(member: SimulatedMember): FaultTarget {

@@ -2,7 +2,7 @@
  * Runs an ensemble plan: clients work continuously while the faults are injected, then all faults are healed and the
  * ensemble must recover. A failing plan can be shrunk to a minimal one.
  *
- * Invariants, in addition to those of `ZabChecker`, `StateChecker`, `ReplyChecker` and `checkSessions`:
+ * Invariants, in addition to those of `ZabChecker`, `StateChecker`, `BackupJob` and `checkSessions`:
  *
  * - `ensemble-recovers`: soon after the faults are healed, all running servers are serving, have caught up, and answer
  *   clients, even if a minority stays down.
@@ -21,17 +21,19 @@ import { Leader } from '#17-leader/leader.js';
 import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
 import { type Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
-import { instrumentMember, type ZabEvent } from '#29-zab/simulation/zab-event.js';
+import { instrumentMember, instrumentStandalone, type ZabEvent } from '#29-zab/simulation/zab-event.js';
+import { BackupJob } from '#simulator/cluster/ensemble/backup-job.js';
 import { checkCalmPeriod } from '#simulator/cluster/ensemble/calm-period.js';
 import { ClientWorkload } from '#simulator/cluster/ensemble/client-workload.js';
 import { MAX_STALL_MS } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
-import { type EnsemblePlan, shrinkCandidates } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { type EnsemblePlan, type Feature, shrinkCandidates } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import {
   clientProfileOf,
   ensembleOptionsOf,
   leaveZxids,
   narrowBudget,
+  setUpMachines,
 } from '#simulator/cluster/ensemble/ensemble-setup.js';
 import { occurrenceAtClient, occurrenceInZab, occurrenceOnDisk } from '#simulator/cluster/ensemble/protocol-events.js';
 import { ReconfigNemesis } from '#simulator/cluster/ensemble/reconfig-nemesis.js';
@@ -92,6 +94,7 @@ export class EnsembleFaultRun {
   violation: Violation | null = null;
   readonly nemesis: ReconfigNemesis | null;
   readonly stateChecker: StateChecker | null;
+  readonly backupJob: BackupJob | null;
   private readonly clients: readonly ClientWorkload[];
 
   /** @param checksState false for a lab, whose file may keep other state, and whose report shows the harm to a client */
@@ -100,8 +103,14 @@ export class EnsembleFaultRun {
     const roles = instrumentRoles(this.withLeaderHook(createRoles), (event) => this.record(event));
     const zoo = new SimulatedEnsemble({ ...ensembleOptionsOf(plan), roles });
     this.zoo = zoo;
+    setUpMachines(zoo, plan);
+    if (this.has('standalone'))
+      zoo.member(1).startListeners.push((database) => instrumentStandalone(database, (event) => this.record(event)));
     this.nemesis = plan.reconfig ? new ReconfigNemesis(zoo, plan.features) : null;
-    this.stateChecker = checksState ? new StateChecker(zoo, this.checker) : null;
+    this.stateChecker = checksState ? new StateChecker(zoo, this.checker, this.has('restores')) : null;
+    const takesBackups = this.has('backups') || this.has('restores');
+    this.backupJob =
+      takesBackups && this.stateChecker ? new BackupJob(zoo, this.has('restores'), this.stateChecker.fail) : null;
     this.transcript = new Transcript(zoo.simulation, CLIENT_PORT, (entry) => {
       this.stateChecker?.replies.onPacket(entry);
       this.faults.onOccurrence(occurrenceAtClient(entry));
@@ -111,6 +120,7 @@ export class EnsembleFaultRun {
     const mayWipe = (): boolean => this.isConverged && (this.stateChecker?.isAnyDiskExpendable ?? true);
     this.faults = new EnsembleFaultInjector(zoo, plan.disks, names, mayWipe);
     this.faults.restartClient = (name) => this.clients[names.indexOf(name)]?.restart();
+    this.faults.onWipe = (member) => this.stateChecker?.recoveries.get(member)?.onEmptyDisk();
     zoo.simulation.onEvent((event) => this.faults.onOccurrence(occurrenceOnDisk(event)));
   }
 
@@ -125,6 +135,7 @@ export class EnsembleFaultRun {
     const hasViolation = (): boolean => findViolation() !== null;
     zoo.startAll().catch(() => {});
     for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
+    this.backupJob?.runUntil(plan.durationMs);
     let activeClients = clients.length;
     const work = Promise.all(clients.map((client) => client.run().then(() => activeClients--)));
     work.catch(() => {});
@@ -139,15 +150,21 @@ export class EnsembleFaultRun {
       await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
     }
     this.violation = findViolation() ?? this.checkFinalState(isDone());
-    // Too few zxids are a fault that does not end.
-    if (stateChecker && this.violation === null && !plan.features.includes('zxid rollover')) {
+    // Too few zxids and a tight throttle are faults that do not end.
+    if (stateChecker && this.violation === null && !this.has('zxid rollover') && !this.has('throttled requests')) {
       Object.assign(simulation.network.conditions, { resetProbability: 0, refuseProbability: 0, slowProbability: 0 });
       await simulation.run({ until: hasViolation, untilMs: plan.durationMs + MAX_STALL_MS + SETTLING_MS });
       await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
       this.violation =
         findViolation() ?? this.checkFinalState(isDone()) ?? (await checkCalmPeriod(zoo)) ?? findViolation();
     }
-    this.violation ??= this.roleFailure ?? checkSessions(this.transcript.entries, checker.history);
+    this.violation ??= this.roleFailure;
+    // A restore takes back what the clients have been promised.
+    if (!this.has('restores')) this.violation ??= checkSessions(this.transcript.entries, checker.history);
+  }
+
+  private has(feature: Feature): boolean {
+    return this.plan.features.includes(feature);
   }
 
   private record(event: ZabEvent): void {
@@ -162,8 +179,8 @@ export class EnsembleFaultRun {
       const { server } = broadcast;
       const { random } = this.zoo.simulation;
       this.stateChecker?.onBroadcastStart(id, broadcast);
-      if (this.plan.features.includes('heavy load')) narrowBudget(server);
-      if (this.plan.features.includes('zxid rollover') && this.zoo.simulation.nowMs < this.plan.durationMs)
+      if (this.has('heavy load')) narrowBudget(server);
+      if (this.has('zxid rollover') && this.zoo.simulation.nowMs < this.plan.durationMs)
         leaveZxids(server, random.integer(MAX_ZXIDS_BEFORE_ROLLOVER));
     };
     return (peer) => {
@@ -182,6 +199,7 @@ export class EnsembleFaultRun {
   private get isConverged(): boolean {
     const members = this.zoo.members.filter((member) => !this.faults.lostServers.has(member));
     const { lastZxid } = this.checker.history;
+    if (this.has('standalone')) return this.zoo.member(1).database?.lastAppendedZxid === lastZxid;
     // An observer that syncs from a follower may name an outdated leader and still be up to date.
     const others = members.filter(({ state }) => state !== 'observing');
     return (
@@ -219,7 +237,9 @@ export class EnsembleFaultRun {
       );
       return { invariant: 'ensemble-recovers', details: states.join(', ') };
     }
-    const trees = servers.map(({ id, peer }) => ({ id, tree: peer.database.tree, database: peer.database }));
+    const trees = this.zoo.members.flatMap(({ id, database }) =>
+      database ? [{ id, tree: database.tree, database }] : [],
+    );
     const contents = trees.map(
       ({ id, tree }) => `server ${id} has ${tree.nodeCount} nodes, digest ${tree.digest?.value}`,
     );

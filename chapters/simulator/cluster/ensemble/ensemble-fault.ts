@@ -1,6 +1,7 @@
 /** The faults of a simulated ensemble: their kinds, how to draw one, and how to describe it. */
 
 import { FAULT_KINDS, formatFault, type PlannedFault, randomFault } from '#simulator/cluster/election/election-plan.js';
+import type { DiskFaultKind } from '#simulator/cluster/ensemble/disk-fault-injector.js';
 import type { Occurrence, Trigger } from '#simulator/cluster/ensemble/protocol-events.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
@@ -10,7 +11,17 @@ export type EnsembleFault = (PlannedFault | DataFault) & { readonly trigger?: Tr
 /** Faults that involve disks, clients or single connections, which election plans do not have. */
 export type DataFault = { readonly atMs: number; readonly forMs: number } & (
   | { readonly kind: 'power loss' } // Affects all servers at once.
-  | { readonly kind: 'fsync error' | 'full disk' | 'slow disk'; readonly server: number }
+  | { readonly kind: DiskFaultKind | 'rotten byte'; readonly server: number }
+  /** Unlike in a crash, what the process has written stays in the page cache, durable or not. */
+  | { readonly kind: 'kill'; readonly server: number }
+  /** Kills a server after `afterSteps` disk operations. It restarts, and may lose power after `recoverySteps` more. */
+  | {
+      readonly kind: 'kill at a disk step';
+      readonly server: number;
+      readonly afterSteps: number;
+      readonly recoverySteps: number | null;
+    }
+  | { readonly kind: 'crash at a disk step'; readonly server: number; readonly afterSteps: number }
   /** The disk completes nothing. A server that waits for it on its event loop freezes. */
   | { readonly kind: 'stalled disk'; readonly server: number }
   /** Every disk but this server's stalls, so its ACKs wait for a quorum. */
@@ -31,6 +42,8 @@ export type DataFault = { readonly atMs: number; readonly forMs: number } & (
   /** The other servers lose their connections to the leader, which notices only after `syncLimit`. */
   | { readonly kind: 'deserted leader' }
   | { readonly kind: 'client partition' | 'slow client'; readonly client: number }
+  /** A partition that ends this long after a session has expired, so that what the client has sent arrives then. */
+  | { readonly kind: 'partition until an expiry'; readonly client: number }
   /** The process restarts, and resumes its session. */
   | { readonly kind: 'client crash'; readonly client: number }
   | (Stall &
@@ -54,6 +67,8 @@ export const MAX_FAULT_MS = 7000;
 /** Longer than `syncLimit`, so that some stalls make their server leave the ensemble. */
 export const MAX_STALL_MS = 14_000;
 const MAX_STEPS = 40;
+/** About as many as a snapshot takes, or the repairs at the beginning of a start. */
+const FEW_STEPS = 8;
 
 /** @param ids the servers */
 export function randomEnsembleFault(
@@ -73,7 +88,14 @@ export function randomEnsembleFault(
       return { ...timing, kind };
     case 'interrupted start':
       return { ...timing, kind, server, afterSteps: random.integer(MAX_STEPS) };
+    case 'crash at a disk step':
+      return { ...timing, kind, server, afterSteps: random.integer(FEW_STEPS) };
+    case 'kill at a disk step': {
+      const recoverySteps = random.pick([null, random.integer(FEW_STEPS), random.integer(MAX_STEPS)]);
+      return { ...timing, kind, server, afterSteps: random.integer(FEW_STEPS), recoverySteps };
+    }
     case 'client partition':
+    case 'partition until an expiry':
     case 'slow client':
     case 'client crash':
       return { ...timing, kind, client: 1 + random.integer(clients) };
@@ -112,7 +134,20 @@ function formatEffect(fault: EnsembleFault): string {
     case 'power loss':
       return `all servers lose power ${duration}`;
     case 'fsync error':
-      return `the next fsync on server ${fault.server} fails, and its disk is repaired after ${fault.forMs} ms`;
+    case 'write error':
+    case 'directory fsync error':
+    case 'metadata error':
+      return `server ${fault.server} gets one ${fault.kind}, and its disk is repaired after ${fault.forMs} ms`;
+    case 'rotten byte':
+      return `a byte rots in a recent snapshot or log of server ${fault.server}`;
+    case 'kill':
+      return `server ${fault.server} is killed, and restarts after ${fault.forMs} ms`;
+    case 'crash at a disk step':
+      return `server ${fault.server} loses power ${duration}, after ${fault.afterSteps} disk operations`;
+    case 'kill at a disk step': {
+      const second = fault.recoverySteps === null ? '' : `, and loses power ${fault.recoverySteps} into its recovery`;
+      return `server ${fault.server} is killed ${duration}, after ${fault.afterSteps} disk operations${second}`;
+    }
     case 'full disk':
       return `the disk of server ${fault.server} is nearly full ${duration}`;
     case 'slow disk':
@@ -141,6 +176,8 @@ function formatEffect(fault: EnsembleFault): string {
       return `the other servers lose their connections to the leader, which is isolated ${duration}`;
     case 'client partition':
       return `client ${fault.client} is partitioned from all servers ${duration}`;
+    case 'partition until an expiry':
+      return `client ${fault.client} is partitioned until at most ${fault.forMs} ms after a session expires`;
     case 'slow client':
       return `the links of client ${fault.client} are slow ${duration}`;
     case 'client crash':

@@ -33,6 +33,19 @@ export const FEATURES = [
   'long distances',
   'closing sessions',
   'large snapshots',
+  'standalone',
+  'two disks',
+  'slow directories',
+  'skewed clocks',
+  'every kind of node',
+  'large values',
+  'unlisted closes',
+  'throttled requests',
+  'backups',
+  'restores',
+  'purges',
+  'compressed snapshots',
+  'delayed flushes',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];

@@ -1,9 +1,10 @@
 /** Turns the options and features of a plan into the configuration of its servers and clients. */
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { FORWARDED_BUDGET_BYTES } from '#17-leader/health/learner-throttle.js';
 import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import type { ClientProfile } from '#simulator/cluster/ensemble/client-workload.js';
 import type { EnsemblePlan, Feature } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import type { SimulatedEnsembleOptions } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { SimulatedEnsemble, SimulatedEnsembleOptions } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { DEFAULT_NETWORK, FAULTY_NETWORK, IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
@@ -27,6 +28,24 @@ const HEAVY_LOAD = {
   forwardedBytes: 256,
 };
 
+const LOG_DIRECTORY = '/log';
+const MAX_METADATA_MS = 20;
+const MAX_SKEW_MS = 60_000;
+/** Several sectors, so that a power loss can tear an entry. */
+const LARGE_VALUE_BYTES = 1500;
+
+/** The features that only change settings. */
+const SERVER_SETTINGS: Partial<Record<Feature, Partial<ServerConfig>>> = {
+  'two disks': { dataLogDir: LOG_DIRECTORY },
+  // The pause between two deletions lets a client change a node that the scan has chosen.
+  'every kind of node': { extendedTypesEnabled: true, containerCheckIntervalMs: 200, containerMaxPerMinute: 200 },
+  'unlisted closes': { closeSessionTxnEnabled: false },
+  'throttled requests': { requestThrottleMaxRequests: 2, throttledOpWaitTimeMs: 20 },
+  purges: { purgeIntervalMs: 700 },
+  'compressed snapshots': { snapshotCompression: 'snappy' },
+  'delayed flushes': { flushDelayMs: 30, maxBatchSize: 3 },
+};
+
 export const serverCountOf = ({ participants, observers, reconfig, features }: EnsemblePlan): number =>
   participants + observers + (reconfig && features.includes('new servers') ? NEW_SERVERS : 0);
 
@@ -41,6 +60,7 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
     participants,
     observers,
     newServers,
+    isStandalone: has('standalone'),
     // A new server would have to be in a group, and an oracle ignores weights.
     lines: has('weights') && newServers === 0 && !has('an oracle') ? randomWeights(random, voters) : [],
     ...(has('an oracle') && { oraclePick: 1 + random.integer(participants) }),
@@ -53,9 +73,11 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
       tickTimeMs: TICK_MS,
       skipAcl: reconfig,
       readOnlyModeEnabled: has('read-only mode'),
+      adminRateLimiterIntervalMs: 0,
       ...(plan.files === 'many' && MANY_FILES),
       ...(has('large snapshots') && LARGE_SNAPSHOTS.server),
       ...(has('heavy load') && { ...HEAVY_LOAD.server, requestThrottleDropStale: random.withProbability(1 / 2) }),
+      ...Object.assign({}, ...plan.features.map((feature) => SERVER_SETTINGS[feature])),
     },
     peer: {
       reconfigEnabled: reconfig,
@@ -65,6 +87,17 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
       ...(plan.observerSource === 'followers' && { observerMasterPort: OBSERVER_MASTER_PORT }),
     },
   };
+}
+
+/** Gives the servers' machines their disks and clocks. */
+export function setUpMachines({ members }: SimulatedEnsemble, { seed, features }: EnsemblePlan): void {
+  const random = new SeededRandom(seed).fork('machines');
+  for (const { machine } of members) {
+    if (features.includes('two disks')) machine.disk.mount(LOG_DIRECTORY);
+    if (features.includes('skewed clocks')) machine.jumpWallClock(random.integer(MAX_SKEW_MS));
+    if (!features.includes('slow directories')) continue;
+    for (const device of machine.disk.devices) device.maxMetadataMs = random.integer(MAX_METADATA_MS);
+  }
 }
 
 /** Up to three groups. The first voter has a weight, so that a quorum exists. */
@@ -82,6 +115,8 @@ export function clientProfileOf({ features }: EnsemblePlan, index: number): Part
     isWriter: index !== 1,
     canBeReadOnly: features.includes('read-only mode'),
     closesSessions: features.includes('closing sessions'),
+    reshapesTree: features.includes('every kind of node'),
+    ...(features.includes('large values') && { valueBytes: LARGE_VALUE_BYTES }),
     // Below `syncLimit`, so that a deposed leader expires sessions before it notices that it has no quorum.
     ...(features.includes('short sessions') && { sessionTimeoutMs: 2 * TICK_MS }),
     ...(features.includes('heavy load') && HEAVY_LOAD.client),

@@ -2,12 +2,15 @@
  * The steps of the protocol that can trigger a fault. Some windows last a millisecond, so a fault at a random time would
  * almost never hit them.
  */
+import type { Buffer } from 'node:buffer';
 import type { ConnectRequest, RequestHeader } from '#05-jute/records/proto.js';
 import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { isReconfigTxn } from '#06-network-protocol/txn.js';
+import { decodeTransaction, isReconfigTxn } from '#06-network-protocol/txn.js';
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
+import { INCOMPLETE_MARKER } from '#32-storage/discarded/discarded-history.js';
+import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
@@ -25,6 +28,10 @@ export const PROTOCOL_EVENTS = [
   'a learner logs a reconfig',
   'a proposed configuration is saved',
   'a committed configuration is saved',
+  'a log is created',
+  'a snapshot is begun',
+  'a replacement of the data is begun',
+  'a session expires',
   'a client sends a request',
   'a client resumes its session',
   'a client closes its session',
@@ -57,11 +64,20 @@ const EVENT_BY_FILE: Readonly<Record<string, ProtocolEvent>> = {
   'zoo.cfg': 'a committed configuration is saved',
 };
 
+const EVENTS_BY_NEW_FILE: readonly (readonly [string, ProtocolEvent])[] = [
+  ['/log.', 'a log is created'],
+  [`/${UNFINISHED_PREFIX}snapshot.`, 'a snapshot is begun'],
+  [INCOMPLETE_MARKER, 'a replacement of the data is begun'],
+];
+
 const numberOf = (machine: string): number => Number(machine.replace(/^\D+/, ''));
 
 export function occurrenceOnDisk(event: SimulationEvent): Occurrence | null {
-  if (event.kind !== 'rename') return null;
-  const step = EVENT_BY_FILE[event.to.slice(event.to.lastIndexOf('/') + 1)];
+  if (event.kind !== 'rename' && event.kind !== 'create') return null;
+  const step =
+    event.kind === 'rename'
+      ? EVENT_BY_FILE[event.to.slice(event.to.lastIndexOf('/') + 1)]
+      : EVENTS_BY_NEW_FILE.find(([part]) => event.path.includes(part))?.[1];
   return step === undefined ? null : { event: step, server: numberOf(event.machine) };
 }
 
@@ -70,6 +86,7 @@ export function occurrenceInZab(event: ZabEvent, peer: QuorumPeer | null): Occur
   const at = (step: ProtocolEvent): Occurrence => ({ event: step, server: Number(event.server) });
   switch (event.kind) {
     case 'proposes':
+      if (isExpiry(event.txn.bytes)) return at('a session expires');
       if (!isReconfigTxn(event.txn.bytes)) return at('a leader proposes');
       return at(
         peer && isAddingVoter(peer) ? 'a leader proposes a reconfig that adds a voter' : 'a leader proposes a reconfig',
@@ -84,8 +101,15 @@ export function occurrenceInZab(event: ZabEvent, peer: QuorumPeer | null): Occur
     case 'follows':
       return at('a server starts serving');
     case 'delivers':
+    case 'restores':
       return null;
   }
+}
+
+/** No client has requested a close with the cxid 0. */
+function isExpiry(txnBytes: Buffer): boolean {
+  const { type, cxid } = decodeTransaction(txnBytes).header;
+  return type === OpCode.closeSession && cxid === 0;
 }
 
 const isAddingVoter = ({ membership: { committed, latest } }: QuorumPeer): boolean =>

@@ -4,24 +4,29 @@
  *
  * - `expired-sessions-are-closed`: a server reports an expiry only once the close is committed.
  * - `closed-sessions-are-not-served`: no request succeeds on a server that has applied the close of its session.
+ * - `session-ids-are-unique`, even those of local sessions, and whatever happens to the clocks.
  * - `a-sync-follows-every-earlier-commit`, even one that no client has heard of yet.
  */
 import type { ConnectRequest, ConnectResponse, ReplyHeader, RequestHeader } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { hex, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
+import { hex, NO_SESSION, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { CommittedHistory } from '#29-zab/simulation/committed-history.js';
+import type { ReportViolation } from '#29-zab/simulation/zab-checker.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 
 export class ReplyChecker {
   private readonly history: CommittedHistory;
-  private readonly fail: (invariant: string, details: string) => void;
+  private readonly fail: ReportViolation;
+  /** The connections whose clients have asked for a new session. */
+  private readonly newcomers = new Set<number>();
+  private readonly issuedIds = new Set<SessionId>();
   /** The session of each client connection, if it was open when the client asked for it. */
   private readonly sessions = new Map<number, SessionId>();
   /** The last commit when each `sync` was sent, by connection and xid. */
   private readonly syncs = new Map<string, Zxid>();
 
-  constructor(history: CommittedHistory, fail: ReplyChecker['fail']) {
+  constructor(history: CommittedHistory, fail: ReportViolation) {
     this.history = history;
     this.fail = fail;
   }
@@ -30,11 +35,13 @@ export class ReplyChecker {
   onPacket({ packet: { kind, details }, connection, from }: PacketEntry): void {
     if (kind === 'connectRequest') {
       const { sessionId } = details.record as ConnectRequest;
+      if (sessionId === NO_SESSION) this.newcomers.add(connection);
       if (this.history.isOpen(sessionId)) this.sessions.set(connection, sessionId);
     } else if (kind === 'connectResponse') {
       const { sessionId, timeOut } = details.record as ConnectResponse;
       if (timeOut > 0) this.sessions.set(connection, sessionId);
       else this.checkExpiry(from, connection);
+      if (timeOut > 0 && this.newcomers.has(connection)) this.checkNewId(from, sessionId);
     } else if (kind === 'request') {
       const { type, xid } = details.header as RequestHeader;
       if (type === OpCode.sync) this.syncs.set(`${connection} ${xid}`, this.history.lastZxid);
@@ -43,6 +50,11 @@ export class ReplyChecker {
       if (header.err === ErrorCode.SessionExpired) this.checkExpiry(from, connection);
       else if (header.err === ErrorCode.OK) this.checkSuccess(from, connection, header);
     }
+  }
+
+  private checkNewId(server: string, id: SessionId): void {
+    if (this.issuedIds.has(id)) this.fail('session-ids-are-unique', `${server} issues 0x${hex(id)} again`);
+    this.issuedIds.add(id);
   }
 
   private checkExpiry(server: string, connection: number): void {

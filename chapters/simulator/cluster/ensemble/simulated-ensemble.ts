@@ -13,32 +13,27 @@
  * `zoo.member(1).machine.freeze(ms)`, `zoo.simulation.network.partition('zoo1', 'zoo2')`.
  */
 
-import type { World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { type PeerConfig, peerConfig } from '#08-cluster-startup/config/peer-config.js';
-import { createServerRoles, QuorumPeer, type QuorumPeerOptions } from '#08-cluster-startup/quorum-peer.js';
 import { type ConnectOptions, connect } from '#10-client-cnxn/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
-import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { hasMajority } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/server-id.js';
 import type { PeerState } from '#14-leader-election/vote.js';
-import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { ElectionTranscript } from '#simulator/cluster/election/election-transcript.js';
-import { loadConfigurationFromDisk } from '#simulator/cluster/ensemble/config-on-disk.js';
-import { instrumentPeer, type TimedPeerEvent } from '#simulator/cluster/ensemble/peer-event.js';
+import { type MemberOptions, SimulatedMember } from '#simulator/cluster/ensemble/simulated-member.js';
 import type { NetworkConditions } from '#simulator/world/network/network-conditions.js';
-import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { type RunLimits, Simulation } from '#simulator/world/simulation.js';
 
 export { ConnectError } from '#10-client-cnxn/client-errors.js';
 export type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+export { SimulatedMember };
 
-export interface SimulatedEnsembleOptions {
+export interface SimulatedEnsembleOptions extends MemberOptions {
   /** An integer. The same seed gives the same run. */
   readonly seed: number;
   /** The number of voters, with ids from 1. Default: 3. */
@@ -56,8 +51,6 @@ export interface SimulatedEnsembleOptions {
   readonly peer?: Partial<PeerConfig>;
   /** The initial network conditions, which can be changed later. Default: `DEFAULT_NETWORK`. */
   readonly network?: Partial<NetworkConditions>;
-  /** Creates the role for each server state. Default: the real leader, follower and observer. */
-  readonly roles?: QuorumPeerOptions['roles'];
 }
 
 export const CLIENT_PORT = 2181;
@@ -80,7 +73,7 @@ export class SimulatedEnsemble {
   private readonly oraclePick: ServerId | undefined;
 
   constructor(options: SimulatedEnsembleOptions) {
-    const { seed, participants = 3, observers = 0, lines = [], server, peer, network, roles } = options;
+    const { seed, participants = 3, observers = 0, lines = [], server, peer, network } = options;
     this.simulation = new Simulation({ seed });
     Object.assign(this.simulation.network.conditions, network);
     this.transcript = new ElectionTranscript(this.simulation, { electionPort: ELECTION_PORT, withLogs: true });
@@ -111,7 +104,7 @@ export class SimulatedEnsemble {
           : { askOracle: () => oraclePick === index + 1, isSelf: (id: ServerId) => id === myId };
       const isUsual = index < listed && oraclePick === undefined;
       const quorum = isUsual ? this.verifier : parseQuorum(`${text}\n${line}`, CONFIGURATION_NAME, quorumOptions);
-      return new SimulatedMember(this.simulation, { ...this.configuration, myId, quorum, quorumOptions }, roles);
+      return new SimulatedMember(this.simulation, { ...this.configuration, myId, quorum, quorumOptions }, options);
     });
   }
 
@@ -130,7 +123,7 @@ export class SimulatedEnsemble {
 
   /** Starts every member that is not running. */
   async startAll(): Promise<void> {
-    await Promise.all(this.members.filter(({ peer }) => peer === null).map((member) => member.start()));
+    await Promise.all(this.members.filter(({ process }) => process === null).map((member) => member.start()));
   }
 
   /**
@@ -195,118 +188,5 @@ export class SimulatedEnsemble {
    */
   settle<T>(promise: Promise<T>, limits?: RunLimits): Promise<T> {
     return this.simulation.settle(promise, limits);
-  }
-}
-
-/** One server of the ensemble: its machine and its process. */
-export class SimulatedMember {
-  readonly id: ServerId;
-  readonly machine: SimulatedMachine;
-  /** The events of all its processes, oldest first. */
-  readonly events: TimedPeerEvent[] = [];
-  /** Whether the current process has loaded its data. */
-  isStarted = false;
-  /** What its first process starts with. */
-  readonly configuration: PeerConfiguration;
-  private readonly simulation: Simulation;
-  private readonly roles: QuorumPeerOptions['roles'];
-  private process: QuorumPeer | null = null;
-  private stopReason: Error | null = null;
-
-  constructor(simulation: Simulation, configuration: PeerConfiguration, roles?: QuorumPeerOptions['roles']) {
-    this.simulation = simulation;
-    this.roles = roles;
-    this.id = configuration.myId;
-    this.configuration = configuration;
-    this.machine = simulation.machine(`zoo${this.id}`);
-    simulation.onEvent((event) => {
-      const isTermination = event.kind === 'crash' || event.kind === 'kill';
-      if (isTermination && event.machine === this.machine.name) this.process = null;
-    });
-  }
-
-  /** The current process; null if none is running. */
-  get peer(): QuorumPeer | null {
-    return this.process;
-  }
-
-  get state(): PeerState | 'down' {
-    return this.process?.state ?? 'down';
-  }
-
-  /** The id of its leader, which may be its own; null while it is LOOKING or down. */
-  get leader(): ServerId | null {
-    return this.process?.currentVote?.leader ?? null;
-  }
-
-  /** Why the last process failed to start or stopped itself; otherwise null. */
-  get failure(): Error | null {
-    return this.stopReason;
-  }
-
-  /**
-   * Starts a process from the current contents of the disk. It begins with an election.
-   * @throws (as a rejection) the errors of `QuorumPeer.start`
-   */
-  async start(): Promise<void> {
-    if (this.process) throw new Error(`server ${this.id} is already running: call crash(), kill() or stop() first`);
-    if (!this.machine.isRunning) this.machine.restart();
-    const { world } = this.machine;
-    const peer = new QuorumPeer(world, this.loadConfiguration(world), {
-      words: createFourLetterWords(),
-      ...instrumentPeer(this.roles ?? createServerRoles, (event) => {
-        // A crash during a disk call unwinds the stack of a process that no longer exists.
-        const isAlive = this.machine.isRunning && this.machine.world === world;
-        if (isAlive) this.events.push({ ...event, atMs: this.simulation.nowMs });
-      }),
-    });
-    this.process = peer;
-    this.stopReason = null;
-    this.isStarted = false;
-    const onExit = (error: Error): void => {
-      if (this.process !== peer) return;
-      this.process = null;
-      this.stopReason = error;
-    };
-    void peer.failed.then(onExit);
-    await this.simulation
-      .runOn(this.machine.name, () => peer.start())
-      .catch((error: Error) => {
-        onExit(error);
-        throw error;
-      });
-    this.isStarted = this.process === peer;
-  }
-
-  /** With reconfiguration enabled, the configuration comes from the disk. */
-  private loadConfiguration({ disk }: World): PeerConfiguration {
-    const { configuration } = this;
-    // A real process would not inherit what its predecessor has told the verifier.
-    if (configuration.quorum instanceof QuorumOracleMaj) configuration.quorum.onFollowerCountChange(0);
-    if (!configuration.peer.reconfigEnabled) return configuration;
-    try {
-      return loadConfigurationFromDisk(disk, configuration);
-    } catch (error) {
-      // A power loss during the load is not a failure of the server.
-      if (this.machine.isRunning) this.stopReason = error as Error;
-      throw error;
-    }
-  }
-
-  /** Simulates a power loss: data that was not fsynced is partly or wholly lost. */
-  crash(): void {
-    this.machine.crash();
-  }
-
-  /** Kills the process. Data that it has written survives in the page cache. */
-  kill(): void {
-    this.machine.kill();
-  }
-
-  /** Shuts the server down gracefully. */
-  async stop(): Promise<void> {
-    const peer = this.process;
-    this.process = null;
-    await peer?.stop();
   }
 }

@@ -6,23 +6,34 @@
  * - `counted-acks-are-on-disk`, unless their sender has since promised a later epoch.
  * - `acks-count-only-while-connected`, because the next synchronization may truncate them.
  * - `snapshots-hold-only-committed-data`: a tree gets no uncommitted transaction while it is being written.
+ * - `no-snapshot-is-ahead-of-the-log`: the disk holds its transactions before it gets its name.
+ * - `no-client-sees-part-of-a-multi`, in read-only mode either, and `digests-match`.
  * - `weightless-servers-do-not-lead`.
  * - `deposed-leaders-answer-no-sync`. A client rarely asks in time, so the checker does, once there is a new leader.
  * - `configurations-are-committed-jointly`: a server activates a configuration only once a quorum of it, and a quorum of
  *   the one before it, have saved it.
  * - `configurations-form-one-chain`: no server activates a configuration that the others have skipped.
  * - `reconfigs-overtake-no-write`: the transaction before a reconfig is committed when the reconfig takes effect.
+ * - Those of `RecoveryChecker`, `TxnChecker` and `ReplyChecker`.
  */
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/server-id.js';
 import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
+import { parseSnapshotName } from '#20-data-files/file-names.js';
 import { epochOf } from '#29-zab/epochs.js';
-import type { Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
+import { CommittedHistory } from '#29-zab/simulation/committed-history.js';
+import { intercept } from '#29-zab/simulation/with-overrides.js';
+import type { ReportViolation, Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
 import type { Database } from '#32-storage/database.js';
+import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';
 import { DurableState } from '#simulator/cluster/ensemble/durable-state.js';
+import { RecoveryChecker } from '#simulator/cluster/ensemble/recovery-checker.js';
 import { ReplyChecker } from '#simulator/cluster/ensemble/reply-checker.js';
-import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import type { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { TWINS } from '#simulator/cluster/ensemble/tree-requests.js';
+import { TxnChecker } from '#simulator/cluster/ensemble/txn-checker.js';
+import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
 export class StateChecker {
   /** The first violation. */
@@ -30,6 +41,10 @@ export class StateChecker {
   /** The configurations that have been activated, oldest first. */
   readonly configurations: QuorumVerifier[];
   readonly replies: ReplyChecker;
+  readonly recoveries: ReadonlyMap<SimulatedMember, RecoveryChecker>;
+  readonly fail: ReportViolation = (invariant, details) => {
+    this.violation ??= { invariant, details, atMs: this.zoo.simulation.nowMs };
+  };
   private readonly zoo: SimulatedEnsemble;
   private readonly checker: ZabChecker;
   private readonly disks: ReadonlyMap<ServerId, DurableState>;
@@ -40,17 +55,30 @@ export class StateChecker {
   /** The commit that was last found on a quorum of disks; null if a disk has changed since. */
   private checkedZxid: Zxid | null = null;
 
-  constructor(zoo: SimulatedEnsemble, checker: ZabChecker) {
+  /** @param hasRestores a restore reopens sessions, so the committed history does not tell which are closed */
+  constructor(zoo: SimulatedEnsemble, checker: ZabChecker, hasRestores: boolean) {
     this.zoo = zoo;
     this.checker = checker;
     this.configurations = [zoo.verifier];
-    this.replies = new ReplyChecker(checker.history, (invariant, details) => this.fail(invariant, details));
+    this.replies = new ReplyChecker(hasRestores ? new CommittedHistory() : checker.history, this.fail);
     this.disks = new Map(zoo.members.map((member) => [member.id, new DurableState(member, checker)]));
-    const diskByMachine = new Map(zoo.members.map(({ id, machine }) => [machine.name, this.disks.get(id)]));
+    this.recoveries = new Map(
+      zoo.members.map((each) => [each, new RecoveryChecker(each, zoo.simulation.seed, this.fail)]),
+    );
+    const txns = new TxnChecker(this.fail);
+    for (const [member, recovery] of this.recoveries) {
+      member.startListeners.push((database) => {
+        recovery.onStart(database);
+        intercept(database, 'apply', (apply, transaction) => {
+          txns.beforeApply(database, transaction);
+          return apply();
+        });
+      });
+    }
+    const members = new Map(zoo.members.map((member) => [member.machine.name, member]));
     zoo.simulation.onEvent((event) => {
-      if (event.kind !== 'sync' && event.kind !== 'crash' && event.kind !== 'restart') return;
-      diskByMachine.get(event.machine)?.onDiskChange();
-      this.checkedZxid = null;
+      const member = 'machine' in event && members.get(event.machine);
+      if (member) this.onEvent(member, event);
     });
   }
 
@@ -80,9 +108,10 @@ export class StateChecker {
 
   /** Call this between events. */
   check(): void {
-    for (const { id, peer, isStarted } of this.zoo.members) {
+    for (const { id, peer, database, server } of this.zoo.members) {
       if (peer) this.checkConfiguration(id, peer.membership.committed);
-      if (peer && isStarted) this.checkSnapshot(id, peer.database);
+      if (database) this.checkSnapshot(id, database);
+      if (server) this.checkTree(id, server.database);
       if (peer?.state !== 'leading' || peer.stepDown.hasStoppedLeading) this.broadcasts.delete(id);
     }
     this.checkCommits();
@@ -93,6 +122,26 @@ export class StateChecker {
         else this.fail('acks-count-only-while-connected', `server ${leader} counts an ACK from server ${id}`);
       }
     }
+  }
+
+  private onEvent(member: SimulatedMember, event: SimulationEvent): void {
+    const disk = this.disks.get(member.id) as DurableState;
+    if (event.kind === 'sync' || event.kind === 'crash' || event.kind === 'restart') {
+      disk.onDiskChange();
+      this.checkedZxid = null;
+    } else if (event.kind === 'rename' && event.path.includes(UNFINISHED_PREFIX)) {
+      const snapshot = parseSnapshotName(event.to.slice(event.to.lastIndexOf('/') + 1));
+      const details = `server ${member.id} publishes ${snapshot?.name}, but its disk ends at 0x${hex(disk.lastZxid)}`;
+      if (snapshot && snapshot.zxid > disk.lastZxid) this.fail('no-snapshot-is-ahead-of-the-log', details);
+    }
+    if ('path' in event) this.recoveries.get(member)?.onDiskStep(event);
+  }
+
+  private checkTree(id: ServerId, { tree, divergence }: Database): void {
+    const [left, right] = TWINS.map((path) => tree.get(path)?.version);
+    if (left !== undefined && right !== undefined && left !== right)
+      this.fail('no-client-sees-part-of-a-multi', `server ${id} serves versions ${left} and ${right} of ${TWINS}`);
+    if (divergence.mismatches > 0) this.fail('digests-match', `server ${id} has another digest than its leader had`);
   }
 
   private checkSnapshot(id: ServerId, { snapshotter, tree: { lastProcessedZxid } }: Database): void {
@@ -160,9 +209,5 @@ export class StateChecker {
 
   private serversWhere(holds: (disk: DurableState) => boolean): Set<ServerId> {
     return new Set([...this.disks].flatMap(([id, disk]) => (holds(disk) ? [id] : [])));
-  }
-
-  private fail(invariant: string, details: string): void {
-    this.violation ??= { invariant, details, atMs: this.zoo.simulation.nowMs };
   }
 }

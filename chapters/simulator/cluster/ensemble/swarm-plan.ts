@@ -28,20 +28,55 @@ const FAULT_GROUPS: readonly (readonly FaultKind[])[] = [
   FAULT_KINDS,
   ['crash', 'crash the leader', 'silent crash', 'power loss', 'interrupted start'],
   ['stalled connections', 'half-open connections', 'isolate the leader', 'deserted leader', 'one-way partition'],
-  ['stalled disk', 'other disks stalled', 'slow disk', 'fsync error', 'full disk', 'wiped disk'],
+  ['kill', 'kill at a disk step', 'crash at a disk step', 'rotten byte', 'clock jump'],
+  ['stalled disk', 'other disks stalled', 'slow disk', 'wiped disk'],
+  ['fsync error', 'write error', 'directory fsync error', 'metadata error', 'full disk'],
   [
     'client crash',
     'silent client crash',
     'stalled client connection',
     'client partition',
+    'partition until an expiry',
     'slow client',
     'lost connections',
   ],
 ];
 
-/** The faults that can recur throughout a run, because a machine is back to work soon after each. */
-const RECURRING_KINDS: readonly FaultKind[] = ['crash', 'half-open connections', 'silent client crash'];
+/** What makes no sense for a standalone server. */
+const ENSEMBLE_FAULTS: readonly FaultKind[] = [
+  ...FAULT_KINDS.filter((kind) => !['crash', 'freeze', 'reset', 'clock jump'].includes(kind)),
+  'deserted leader',
+  'other disks stalled',
+  'wiped disk',
+];
+const ENSEMBLE_FEATURES: readonly Feature[] = ['weights', 'read-only mode', 'local sessions', 'zxid rollover'];
+const RECONFIG_FEATURES: readonly Feature[] = [
+  'new servers',
+  'changing ports',
+  'a single voter allowed',
+  'writes behind reconfigs',
+];
+const COMMON_FEATURES: readonly Feature[] = [
+  'short sessions',
+  'closing sessions',
+  'long distances',
+  'two disks',
+  'slow directories',
+  'every kind of node',
+];
 
+/** The faults that can recur throughout a run, because a machine is back to work soon after each. */
+const RECURRING_KINDS: readonly FaultKind[] = [
+  'crash',
+  'kill at a disk step',
+  'half-open connections',
+  'silent client crash',
+];
+
+const MAX_DURATIONS_MS: Partial<Record<FaultKind, number>> = {
+  'stalled disk': MAX_STALL_MS,
+  'partition until an expiry': 300,
+};
 const DURATION_MS = 12_000;
 const HEAVY_DURATION_MS = 6000;
 /** Faults come in bursts, because most bugs need a second one while the ensemble recovers from the first. */
@@ -51,16 +86,18 @@ const MAX_BURST_GAP_MS = 1000;
 const MAX_RECURRENCES = 60;
 const RECONFIG_PROPOSALS = PROTOCOL_EVENTS.filter((event) => event.includes('proposes a reconfig'));
 
-/** @param reconfig whether a client continuously reconfigures the ensemble. Default: for two seeds in five */
+/** @param reconfig whether a client continuously reconfigures the ensemble. Default: for two ensembles in five */
 export function createSwarmPlan(seed: number, reconfig?: boolean): EnsemblePlan {
   const random = new SeededRandom(seed).fork('swarm');
   const isReconfigured = random.withProbability(2 / 5);
-  const plan = createEnsemblePlan(seed, {
+  const ensemble = {
     participants: random.pick([2, 3, 3, 3, 3, 4, 5, 5]),
     observers: random.pick([0, 0, 0, 1, 2, 3]),
     observerSource: 'either',
     reconfig: reconfig ?? isReconfigured,
-  });
+  } as const;
+  const isStandalone = random.withProbability(1 / 3) && !reconfig;
+  const plan = createEnsemblePlan(seed, isStandalone ? { participants: 1, observers: 0 } : ensemble);
   const features = FEATURES.filter((feature) => random.withProbability(probabilityOf(feature, plan)));
   const durationMs = features.includes('heavy load') ? HEAVY_DURATION_MS : DURATION_MS;
   const withFeatures = { ...plan, features, durationMs };
@@ -68,27 +105,25 @@ export function createSwarmPlan(seed: number, reconfig?: boolean): EnsemblePlan 
 }
 
 function probabilityOf(feature: Feature, { participants, reconfig }: EnsemblePlan): number {
+  if (feature === 'standalone') return participants === 1 ? 1 : 0;
   if (feature === 'an oracle') return participants === 2 ? 2 / 3 : 0;
-  if (
-    feature === 'new servers' ||
-    feature === 'changing ports' ||
-    feature === 'a single voter allowed' ||
-    feature === 'writes behind reconfigs'
-  )
-    return reconfig ? 1 / 2 : 0;
-  return feature === 'short sessions' || feature === 'closing sessions' || feature === 'long distances' ? 1 / 3 : 1 / 6;
+  if (RECONFIG_FEATURES.includes(feature)) return reconfig ? 1 / 2 : 0;
+  if (participants === 1) return ENSEMBLE_FEATURES.includes(feature) ? 0 : 1 / 3;
+  return COMMON_FEATURES.includes(feature) ? 1 / 3 : 1 / 6;
 }
 
 function randomFaults(random: SeededRandom, plan: EnsemblePlan): EnsembleFault[] {
   const { durationMs } = plan;
   const ids = Array.from({ length: serverCountOf(plan) }, (_, index) => index + 1);
-  const kinds = subsetOf(random, FAULT_GROUPS, 1 / 2).flatMap((group) => subsetOf(random, group, 2 / group.length));
+  const isStandalone = plan.features.includes('standalone');
+  const groups = FAULT_GROUPS.map((group) => group.filter((kind) => !isStandalone || !ENSEMBLE_FAULTS.includes(kind)));
+  const kinds = subsetOf(random, groups, 2 / 5).flatMap((group) => subsetOf(random, group, 2 / group.length));
   const possibleEvents = PROTOCOL_EVENTS.filter((event) => canOccur(event, plan));
   const clientEvents = possibleEvents.filter((event) => event.startsWith('a client'));
   const events = subsetOf(random, possibleEvents, 1 / 4);
   const triggerProbability = random.pick([0, 1 / 3, 2 / 3]);
   const draw = (kind: FaultKind, atMs: number): EnsembleFault => {
-    const forMs = skewedMs(random, kind === 'stalled disk' ? MAX_STALL_MS : MAX_FAULT_MS);
+    const forMs = skewedMs(random, MAX_DURATIONS_MS[kind] ?? MAX_FAULT_MS);
     return { ...randomEnsembleFault(random, kind, ids, plan.clients), atMs, forMs };
   };
   const faults: EnsembleFault[] = [];
@@ -112,7 +147,7 @@ function randomFaults(random: SeededRandom, plan: EnsemblePlan): EnsembleFault[]
     if (random.withProbability(1 / 3)) faults.length = 0;
     faults.push({ ...fault, trigger });
   }
-  for (let count = random.pick([0, 0, 1, 1, 2]); count > 0; count--) {
+  for (let count = isStandalone ? 0 : random.pick([0, 0, 1, 1, 2]); count > 0; count--) {
     const event = random.pick(plan.reconfig && random.withProbability(2 / 3) ? RECONFIG_PROPOSALS : events);
     const trigger = { ...randomTrigger(random, event), every: 1, times: 1 };
     faults.push({
@@ -128,6 +163,7 @@ function randomFaults(random: SeededRandom, plan: EnsemblePlan): EnsembleFault[]
 
 function canOccur(event: ProtocolEvent, { reconfig, features }: EnsemblePlan): boolean {
   if (event === 'a client closes its session') return features.includes('closing sessions');
+  if (features.includes('standalone') && /Epoch|learner/.test(event)) return false;
   return reconfig || !event.includes('config');
 }
 

@@ -3,9 +3,9 @@ import { Buffer } from 'node:buffer';
 import { gzipSync } from 'fflate/browser';
 import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import { checkRange } from '#simulator/world/check-range.js';
-import type { CountedFault, SimulatedDisk } from '#simulator/world/disk/simulated-disk.js';
+import type { CountedFault, DiskFaults, SimulatedDisk } from '#simulator/world/disk/simulated-disk.js';
 import { SimulatedFile } from '#simulator/world/disk/simulated-file.js';
-import { type DirectoryEntry, parentOf } from '#simulator/world/disk/simulated-namespace.js';
+import { type DirectoryEntry, parentOf, type SimulatedNamespace } from '#simulator/world/disk/simulated-namespace.js';
 import type { MachineIncarnation } from '#simulator/world/machine-incarnation.js';
 import type { DiskEvent } from '#simulator/world/simulation-event.js';
 
@@ -59,11 +59,12 @@ export class MachineDisk implements Disk {
 
   readFile(path: string, range?: ByteRange): Buffer {
     const name = this.access.begin('read', path, 'failReads');
-    const { content } = this.requireFile('read', name);
+    const file = this.requireFile('read', name);
+    const { content } = file;
     const { startBytes, endBytes } = range ?? { startBytes: 0, endBytes: content.sizeBytes };
     checkRange('the start of a range', startBytes, endBytes);
     const bytes = Buffer.alloc(Math.max(0, Math.min(endBytes, content.sizeBytes) - startBytes));
-    content.read(bytes, startBytes);
+    file.read(bytes, startBytes);
     return bytes;
   }
 
@@ -87,11 +88,11 @@ export class MachineDisk implements Disk {
     this.access.emit({ kind: 'remove', machine: this.access.incarnation.name, path: name });
   }
 
-  syncDirectory(directory: string): void {
+  syncDirectory(directory: string, covered?: SimulatedNamespace['unsyncedChanges']): void {
     const path = this.access.begin('sync directory', directory);
     this.requireDirectory('sync directory', path);
-    const fails = this.access.disk.consumeFault('failDirectorySyncs');
-    if (!fails) this.access.namespace.syncDirectory(path);
+    const fails = this.access.disk.consumeFault('failDirectorySyncs', path);
+    if (!fails) this.access.namespace.syncDirectory(path, covered);
     this.access.emit({ kind: 'sync', machine: this.access.incarnation.name, path, error: fails ? 'EIO' : null });
     if (fails) throw diskError('EIO', 'sync directory', path);
   }
@@ -111,19 +112,20 @@ export class MachineDisk implements Disk {
   }
 
   openAsync(path: string, mode: 'read' | 'write' | 'create'): Promise<DiskFile> {
-    return this.access.runAsync(0, `open ${path}`, () => this.open(path, mode));
+    return this.access.changeMetadata('open', path, () => this.open(path, mode));
   }
 
   renameAsync(from: string, to: string): Promise<void> {
-    return this.access.runAsync(0, `rename ${from}`, () => this.rename(from, to));
+    return this.access.changeMetadata('rename', from, () => this.rename(from, to));
   }
 
   removeAsync(path: string): Promise<void> {
-    return this.access.runAsync(0, `remove ${path}`, () => this.remove(path));
+    return this.access.changeMetadata('remove', path, () => this.remove(path));
   }
 
   syncDirectoryAsync(directory: string): Promise<void> {
-    return this.access.runAsync(0, `fsync ${directory}`, () => this.syncDirectory(directory));
+    const covered = this.access.namespace.unsyncedChanges;
+    return this.access.changeMetadata('fsync', directory, () => this.syncDirectory(directory, covered));
   }
 
   async gzip(bytes: Uint8Array): Promise<Uint8Array> {
@@ -150,6 +152,7 @@ class MachineFile implements DiskFile {
   readonly path: string;
   private readonly access: DiskAccess;
   private readonly file: SimulatedFile;
+  private readonly device: DiskFaults;
   private readonly isWritable: boolean;
   private readonly syncDescription: string;
   private isOpen = true;
@@ -158,6 +161,7 @@ class MachineFile implements DiskFile {
     this.access = access;
     this.path = path;
     this.file = file;
+    this.device = access.disk.deviceOf(path);
     this.isWritable = isWritable;
     this.syncDescription = `fsync ${path}`;
   }
@@ -171,7 +175,7 @@ class MachineFile implements DiskFile {
     this.checkOpen('read');
     checkRange('a position', positionBytes);
     this.access.injectFault('failReads', 'read', this.path);
-    return this.file.content.read(into, positionBytes);
+    return this.file.read(into, positionBytes);
   }
 
   readAsync(into: Uint8Array, positionBytes: number): Promise<number> {
@@ -184,18 +188,14 @@ class MachineFile implements DiskFile {
   }
 
   write(bytes: Uint8Array, positionBytes: number): Promise<void> {
-    const { faults, random } = this.access.disk;
-    return this.runAsync('write', random.betweenMs(faults.writeMs), `write ${bytes.length} bytes`, () =>
-      this.store(bytes, positionBytes),
-    );
+    const delayMs = this.access.disk.random.betweenMs(this.device.writeMs);
+    return this.runAsync('write', delayMs, `write ${bytes.length} bytes`, () => this.store(bytes, positionBytes));
   }
 
   sync(): Promise<void> {
-    const { faults, random } = this.access.disk;
+    const delayMs = this.access.disk.random.betweenMs(this.device.syncMs);
     const upToChange = this.file.changeCount;
-    return this.runAsync('sync', random.betweenMs(faults.syncMs), this.syncDescription, () =>
-      this.finishSync(upToChange),
-    );
+    return this.runAsync('sync', delayMs, this.syncDescription, () => this.finishSync(upToChange));
   }
 
   syncNow(): void {
@@ -221,22 +221,18 @@ class MachineFile implements DiskFile {
     checkRange('a position', positionBytes);
     if (!this.isWritable) throw diskError('EBADF', 'write', path);
     access.injectFault('failWrites', 'write', path);
-    const growthBytes = positionBytes + bytes.length - file.content.sizeBytes;
-    const { limitBytes } = access.disk.faults;
-    if (
-      limitBytes !== Number.POSITIVE_INFINITY &&
-      growthBytes > 0 &&
-      access.disk.usedBytes + growthBytes > limitBytes
-    ) {
-      access.fail('ENOSPC', 'write', path);
-    }
-    file.write(bytes, positionBytes);
-    access.emit({ kind: 'write', machine: access.incarnation.name, path, positionBytes, sizeBytes: bytes.length });
+    const { limitBytes } = this.device;
+    const freeBytes = Number.isFinite(limitBytes) ? limitBytes - access.disk.usedBytesOf(this.device) : limitBytes;
+    const maxEndBytes = file.content.sizeBytes + Math.max(0, freeBytes);
+    const sizeBytes = Math.min(bytes.length, Math.max(0, maxEndBytes - positionBytes));
+    file.write(bytes.subarray(0, sizeBytes), positionBytes);
+    if (sizeBytes < bytes.length) access.fail('ENOSPC', 'write', path);
+    access.emit({ kind: 'write', machine: access.incarnation.name, path, positionBytes, sizeBytes });
   }
 
   private finishSync(upToChange: number): void {
     const { access, path, file } = this;
-    const fails = access.disk.consumeFault('failSyncs');
+    const fails = access.disk.consumeFault('failSyncs', path);
     if (fails) file.failSync(upToChange, access.disk.random);
     else file.sync(upToChange);
     access.emit({ kind: 'sync', machine: access.incarnation.name, path, error: fails ? 'EIO' : null });
@@ -245,7 +241,7 @@ class MachineFile implements DiskFile {
 
   private runAsync(action: string, delayMs: number, description: string, run: () => void): Promise<void> {
     if (!this.isOpen && !this.access.incarnation.hasEnded) return Promise.reject(diskError('EBADF', action, this.path));
-    return this.access.runAsync(delayMs, description, run);
+    return this.access.runAsync(this.path, delayMs, description, run);
   }
 
   private checkOpen(action: string): void {
@@ -279,12 +275,12 @@ class DiskAccess {
   }
 
   /** Runs an operation asynchronously, after a delay. If the machine crashes first, the promise never settles. */
-  runAsync<T>(delayMs: number, description: string, run: () => T): Promise<T> {
+  runAsync<T>(path: string, delayMs: number, description: string, run: () => T): Promise<T> {
     const { incarnation } = this;
     return new Promise((resolve, reject) => {
       const complete = (): void => {
-        if (this.stallRemainingMs > 0) {
-          incarnation.schedule(this.stallRemainingMs, description, complete);
+        if (this.stallRemainingMs(path) > 0) {
+          incarnation.schedule(this.stallRemainingMs(path), description, complete);
           return;
         }
         try {
@@ -295,6 +291,15 @@ class DiskAccess {
       };
       incarnation.schedule(delayMs, description, complete);
     });
+  }
+
+  /** The program learns of the change only some time after it has taken effect. */
+  changeMetadata<T>(action: string, path: string, change: () => T): Promise<T> {
+    const { maxMetadataMs } = this.disk.deviceOf(path);
+    if (maxMetadataMs === 0) return this.runAsync(path, 0, `${action} ${path}`, change);
+    const afterDelay = (run: () => T): Promise<T> =>
+      this.runAsync(path, this.disk.random.betweenMs([0, maxMetadataMs]), `${action} ${path}`, run);
+    return afterDelay(change).then((result) => afterDelay(() => result));
   }
 
   /** Runs an asynchronous read, which takes no simulated time. As in `runAsync`, it never settles after a crash. */
@@ -308,12 +313,12 @@ class DiskAccess {
     });
   }
 
-  private get stallRemainingMs(): number {
-    return this.disk.faults.stalledUntilMs - this.incarnation.timeline.nowMs;
+  private stallRemainingMs(path: string): number {
+    return this.disk.deviceOf(path).stalledUntilMs - this.incarnation.timeline.nowMs;
   }
 
   injectFault(fault: CountedFault, action: string, path: string): void {
-    if (this.disk.consumeFault(fault)) this.fail('EIO', action, path);
+    if (this.disk.consumeFault(fault, path)) this.fail('EIO', action, path);
   }
 
   fail(code: keyof typeof ERROR_MESSAGES, action: string, path: string): never {
@@ -324,7 +329,8 @@ class DiskAccess {
   /** A listener may crash the machine in response to the event. In that case this throws, to stop the program. */
   emit(event: DiskEvent): void {
     // Only a blocking call can modify a stalled disk. The caller finishes its current turn and is then paused.
-    if (this.stallRemainingMs > 0) this.incarnation.freeze(this.stallRemainingMs);
+    const stallMs = this.stallRemainingMs(event.path);
+    if (stallMs > 0) this.incarnation.freeze(stallMs);
     if (!this.incarnation.timeline.hasListeners) return;
     this.incarnation.timeline.emit(event);
     this.incarnation.checkAlive();

@@ -1,18 +1,20 @@
 /**
- * The disk of a simulated machine: the state that survives a crash, and the faults that a test can inject.
+ * The storage of a simulated machine: the state that survives a crash, and the faults that a test can inject.
  *
  *     machine.disk.faults.failSyncs = 1;          // the next fsync fails; later ones do not report the error
  *     machine.disk.faults.limitBytes = 1 << 20;   // a small disk
+ *     machine.disk.mount('/log').syncMs = [5, 9]; // a second, slower device for one directory
  */
 import { Buffer } from 'node:buffer';
 import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
+import type { SimulatedFile } from '#simulator/world/disk/simulated-file.js';
 import { SimulatedNamespace } from '#simulator/world/disk/simulated-namespace.js';
 import type { SparseBytes } from '#simulator/world/disk/sparse-bytes.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 /** Any field may be changed at any time. Set a failure count to `Infinity` to fail every time. */
 export interface DiskFaults {
-  /** The disk's capacity. A write that would exceed it fails with ENOSPC and has no effect. */
+  /** The disk's capacity. A write that would exceed it stores what fits, and fails with ENOSPC. */
   limitBytes: number;
 
   /** The number of upcoming file or directory reads that fail with EIO. */
@@ -39,6 +41,9 @@ export interface DiskFaults {
   /** The minimum and maximum delay before `write` reads the caller's buffer and writes it. `writeNow` takes no time. */
   writeMs: readonly [number, number];
 
+  /** The maximum delay before, and again after, an asynchronous open, rename, removal or directory fsync takes effect. */
+  maxMetadataMs: number;
+
   /**
    * The simulated time until which the disk completes no change. An asynchronous call waits until then, and a blocking
    * call blocks the machine's event loop until then.
@@ -56,6 +61,7 @@ export const HEALTHY_DISK: Readonly<DiskFaults> = {
   failNameChanges: 0,
   syncMs: [0.1, 2],
   writeMs: [0.1, 2],
+  maxMetadataMs: 0,
   stalledUntilMs: 0,
 };
 
@@ -63,16 +69,47 @@ export const HEALTHY_DISK: Readonly<DiskFaults> = {
 export type CountedFault = 'failReads' | 'failWrites' | 'failSyncs' | 'failDirectorySyncs' | 'failNameChanges';
 
 export class SimulatedDisk {
+  /** Those of the first device. */
   readonly faults: DiskFaults = { ...HEALTHY_DISK };
   namespace = new SimulatedNamespace();
   readonly random: SeededRandom;
+  private readonly mounts = new Map<string, DiskFaults>();
 
   constructor(random: SeededRandom) {
     this.random = random;
   }
 
+  /** Puts a directory on a device of its own. @returns the faults of that device */
+  mount(directory: string): DiskFaults {
+    const faults = { ...HEALTHY_DISK };
+    this.mounts.set(`${directory}/`, faults);
+    return faults;
+  }
+
+  /** The faults of each device. */
+  get devices(): DiskFaults[] {
+    return [this.faults, ...this.mounts.values()];
+  }
+
+  /** The faults of the device that holds a path. */
+  deviceOf(path: string): DiskFaults {
+    for (const [prefix, faults] of this.mounts) if (`${path}/`.startsWith(prefix)) return faults;
+    return this.faults;
+  }
+
+  /** Of the first device. */
   get usedBytes(): number {
-    return this.namespace.usedBytes;
+    return this.usedBytesOf(this.faults);
+  }
+
+  usedBytesOf(device: DiskFaults): number {
+    const files = this.namespace.files.filter(([path]) => this.deviceOf(path) === device);
+    return files.reduce((sum, [, { content }]) => sum + content.sizeBytes, 0);
+  }
+
+  /** The files in which a byte has rotted. */
+  get rottenFiles(): SimulatedFile[] {
+    return this.namespace.files.flatMap(([, file]) => (file.rottenPosition === null ? [] : file));
   }
 
   /**
@@ -100,9 +137,10 @@ export class SimulatedDisk {
     this.namespace = new SimulatedNamespace();
   }
 
-  consumeFault(fault: CountedFault): boolean {
-    if (this.faults[fault] <= 0) return false;
-    this.faults[fault]--;
+  consumeFault(fault: CountedFault, path: string): boolean {
+    const faults = this.deviceOf(path);
+    if (faults[fault] <= 0) return false;
+    faults[fault]--;
     return true;
   }
 }

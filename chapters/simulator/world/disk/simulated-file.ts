@@ -7,7 +7,9 @@ export class SimulatedFile {
   /** The contents that reads return. */
   content = new SparseBytes();
   /** The contents that are guaranteed to survive a power loss. */
-  readonly durable = new SparseBytes();
+  durable = new SparseBytes();
+  /** A byte that has rotted: reads return it with one bit flipped, until it is written again. */
+  rottenPosition: number | null = null;
   /** The changes since the last fsync, oldest first. */
   private unsynced: FileChange[] = [];
   private syncedChanges = 0;
@@ -17,8 +19,24 @@ export class SimulatedFile {
     return this.syncedChanges + this.unsynced.length;
   }
 
+  clone(): SimulatedFile {
+    const { content, durable, unsynced } = this;
+    const copies = { content: content.clone(), durable: durable.clone(), unsynced: [...unsynced] };
+    return Object.assign(new SimulatedFile(), this, copies);
+  }
+
+  /** @returns the number of bytes read */
+  read(into: Uint8Array, position: number): number {
+    const count = this.content.read(into, position);
+    const index = (this.rottenPosition ?? -1) - position;
+    if (index >= 0 && index < count) into[index] = (into[index] as number) ^ (1 << ((position + index) % 8));
+    return count;
+  }
+
   write(bytes: Uint8Array, position: number): void {
     if (bytes.length === 0) return;
+    const index = (this.rottenPosition ?? -1) - position;
+    if (index >= 0 && index < bytes.length) this.rottenPosition = null;
     this.content.write(bytes, position);
     this.unsynced.push({ kind: 'write', position, bytes: new Uint8Array(bytes) });
   }

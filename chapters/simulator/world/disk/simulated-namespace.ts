@@ -48,17 +48,38 @@ export class SimulatedNamespace {
     this.change({ kind: 'rename', path, to });
   }
 
-  get usedBytes(): number {
-    let sum = 0;
-    for (const entry of this.entries.values()) if (entry !== 'directory') sum += entry.content.sizeBytes;
-    return sum;
+  /** The files that programs see, by path. */
+  get files(): [string, SimulatedFile][] {
+    return [...this.entries].filter((pair): pair is [string, SimulatedFile] => pair[1] !== 'directory');
   }
 
-  /** Makes a directory's changes durable, along with the earlier changes that they depend on. */
-  syncDirectory(directory: string): void {
+  /** The changes that are not durable yet, oldest first. */
+  get unsyncedChanges(): NamespaceChange[] {
+    return [...this.unsynced];
+  }
+
+  /** An independent copy, in which the same changes are unsynced. */
+  clone(): SimulatedNamespace {
+    const clones = new Map<DirectoryEntry, DirectoryEntry>([['directory', 'directory']]);
+    const cloneOf = (entry: DirectoryEntry): DirectoryEntry => {
+      if (!clones.has(entry)) clones.set(entry, (entry as SimulatedFile).clone());
+      return clones.get(entry) as DirectoryEntry;
+    };
+    const copy = new SimulatedNamespace();
+    for (const view of ['entries', 'durable'] as const)
+      for (const [path, entry] of this[view]) copy[view].set(path, cloneOf(entry));
+    copy.unsynced = this.unsynced.map((each) => (each.kind === 'add' ? { ...each, entry: cloneOf(each.entry) } : each));
+    return copy;
+  }
+
+  /**
+   * Makes a directory's changes durable, along with the earlier changes that they depend on.
+   * @param covered the changes that had been made when the fsync began
+   */
+  syncDirectory(directory: string, covered = this.unsyncedChanges): void {
     const paths = new Set<string>();
     const synced = new Set<NamespaceChange>();
-    for (const change of [...this.unsynced].reverse()) {
+    for (const change of covered.toReversed()) {
       const touched = pathsOf(change);
       if (!touched.some((path) => parentOf(path) === directory || paths.has(path))) continue;
       synced.add(change);

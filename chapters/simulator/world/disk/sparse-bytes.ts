@@ -8,7 +8,9 @@ const PAGE_BYTES = 4096;
 const ZEROES = Buffer.alloc(PAGE_BYTES);
 
 export class SparseBytes {
-  private readonly pages = new Map<number, Uint8Array>();
+  private pages = new Map<number, Uint8Array>();
+  /** The pages that no clone shares. Any other is copied before it changes. */
+  private readonly ownPages = new Set<number>();
   private size = 0;
 
   get sizeBytes(): number {
@@ -18,7 +20,8 @@ export class SparseBytes {
   clone(): SparseBytes {
     const copy = new SparseBytes();
     copy.size = this.size;
-    for (const [number, page] of this.pages) copy.pages.set(number, page.slice());
+    copy.pages = new Map(this.pages);
+    this.ownPages.clear();
     return copy;
   }
 
@@ -36,13 +39,7 @@ export class SparseBytes {
   write(bytes: Uint8Array, position: number): void {
     forEachPage(position, bytes.length, (number, offset, done, count) => {
       const piece = bytes.subarray(done, done + count);
-      let page = this.pages.get(number);
-      if (page === undefined) {
-        if (isZero(piece)) return;
-        page = new Uint8Array(PAGE_BYTES);
-        this.pages.set(number, page);
-      }
-      page.set(piece, offset);
+      if (this.pages.has(number) || !isZero(piece)) this.writablePage(number).set(piece, offset);
     });
     if (bytes.length > 0) this.size = Math.max(this.size, position + bytes.length);
   }
@@ -52,9 +49,18 @@ export class SparseBytes {
     const lastPage = Math.floor(sizeBytes / PAGE_BYTES);
     if (sizeBytes < this.size) {
       for (const number of [...this.pages.keys()]) if (number > lastPage) this.pages.delete(number);
-      this.pages.get(lastPage)?.fill(0, sizeBytes % PAGE_BYTES);
+      if (this.pages.has(lastPage)) this.writablePage(lastPage).fill(0, sizeBytes % PAGE_BYTES);
     }
     this.size = sizeBytes;
+  }
+
+  private writablePage(number: number): Uint8Array {
+    const page = this.pages.get(number);
+    if (page && this.ownPages.has(number)) return page;
+    const own = page?.slice() ?? new Uint8Array(PAGE_BYTES);
+    this.pages.set(number, own);
+    this.ownPages.add(number);
+    return own;
   }
 }
 

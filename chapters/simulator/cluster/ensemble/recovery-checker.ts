@@ -1,0 +1,151 @@
+/**
+ * Runs recovery on a copy of one server's disk, between any two of its disk steps, and after every real restart. The
+ * copy has lost power, so each check tries a crash that the run itself does not need to survive.
+ *
+ * - `recovery-gives-a-real-tree`: the server has had exactly these nodes, stats, ACLs, sessions and this digest.
+ * - `recovery-keeps-acknowledged-writes`.
+ * - `only-a-damaged-disk-prevents-recovery`: one with a rotten byte, or a torn write that looks like one.
+ */
+import { DataTree } from '#01-data-model/data-tree.js';
+import { hex, type Zxid } from '#06-network-protocol/ids.js';
+import { decodeTransaction } from '#06-network-protocol/txn.js';
+import { maxElementBytes } from '#07-standalone-startup/config/server-config.js';
+import { TxnLogError } from '#20-data-files/txn-log-error.js';
+import { intercept } from '#29-zab/simulation/with-overrides.js';
+import type { ReportViolation } from '#29-zab/simulation/zab-checker.js';
+import { type ResolvedSettings, resolveSettings } from '#32-storage/database/database-settings.js';
+import { recoverData } from '#32-storage/database/recover-data.js';
+import type { Database } from '#32-storage/database.js';
+import { ensureDirectory, prepareDirectories } from '#32-storage/startup/data-directories.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
+import { ExpectedData } from '#simulator/cluster/ensemble/expected-data.js';
+import type { SimulatedMember } from '#simulator/cluster/ensemble/simulated-member.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import type { DiskEvent } from '#simulator/world/simulation-event.js';
+
+/** How often a step is followed by a check. Most steps are appends to the log, which are all alike. */
+const CHECK_PROBABILITY = { append: 1 / 100, snapshot: 1 / 20, other: 1 / 4 };
+
+export class RecoveryChecker {
+  /** The number of copies that were recovered. */
+  count = 0;
+  private readonly member: SimulatedMember;
+  private readonly settings: ResolvedSettings;
+  private readonly fail: ReportViolation;
+  /** In a simulation of its own, so that a check does not change the run. */
+  private readonly scratch: SimulatedMachine;
+  /** What recovery may give: the current history and, while a snapshot replaces it, the next one. */
+  private histories!: [ExpectedData, ...ExpectedData[]];
+  /** Where the log is being truncated. */
+  private truncationZxid: Zxid | null = null;
+
+  constructor(member: SimulatedMember, seed: number, fail: ReportViolation) {
+    const { server } = member.configuration;
+    this.member = member;
+    this.settings = resolveSettings({ ...server, maxElementBytes: maxElementBytes(server) });
+    this.fail = fail;
+    this.scratch = new Simulation({ seed }).machine(member.machine.name);
+    this.onEmptyDisk();
+  }
+
+  onEmptyDisk(): void {
+    this.histories = [new ExpectedData({ tree: DataTree.fresh(this.settings), sessionTimeoutsMs: new Map() })];
+  }
+
+  onDiskStep({ kind, path }: DiskEvent): void {
+    const isAppend = (kind === 'write' || kind === 'sync') && path.includes('/log.');
+    const isUsual = this.member.isStarted && this.histories.length === 1 && this.truncationZxid === null;
+    if (this.scratch.world.random.integer(1 / CHECK_PROBABILITY[isAppend ? 'append' : isUsual ? 'snapshot' : 'other']))
+      return;
+    this.recoverCopy();
+  }
+
+  /** A process has recovered its data, on which it may rely from now on. */
+  onStart(database: Database): void {
+    const { tree, sessionTimeoutsMs } = database;
+    const history = this.check({ tree, sessionTimeoutsMs: new Map(sessionTimeoutsMs) }, 'a restart');
+    if (history) this.histories = [history];
+    this.endTruncation(tree.lastProcessedZxid);
+    this.follow(database);
+  }
+
+  private recoverCopy(): void {
+    const { disk, world } = this.scratch;
+    const { settings } = this;
+    this.count++;
+    disk.namespace = this.member.machine.disk.namespace.clone();
+    disk.losePower();
+    const isRotten = disk.rottenFiles.length > 0;
+    try {
+      for (const directory of [settings.snapshotDirectory, settings.logDirectory])
+        ensureDirectory(world.disk, directory, true);
+      prepareDirectories(world.disk, settings);
+      this.check(recoverData(world.disk, SILENT_LOG, settings), 'a power loss now');
+    } catch (error) {
+      if (error instanceof TxnLogError || (error instanceof RecoveryError && isRotten)) return;
+      this.fail('only-a-damaged-disk-prevents-recovery', `server ${this.member.id}, after a power loss now: ${error}`);
+    }
+  }
+
+  /** @returns the history that the data belongs to */
+  private check(data: TreeAndSessions, when: string): ExpectedData | undefined {
+    const { lastProcessedZxid: last } = data.tree;
+    const recovery = `after ${when}, server ${this.member.id} recovers 0x${hex(last)}`;
+    const history = this.histories.findLast((each) => each.compare(data) === null);
+    if (!history) this.fail('recovery-gives-a-real-tree', `${recovery}, but ${this.histories[0].compare(data)}`);
+    else if (last < history.acknowledgedZxid && last < (this.truncationZxid ?? history.acknowledgedZxid))
+      this.fail('recovery-keeps-acknowledged-writes', `${recovery}, not 0x${hex(history.acknowledgedZxid)}`);
+    return history;
+  }
+
+  /** Does to the model what the server does to its database. */
+  private follow(database: Database): void {
+    intercept(database, 'append', (append, transaction) => {
+      this.histories[0].append(transaction);
+      append();
+    });
+    intercept(database, 'appendSerialized', (append, { bytes }) => {
+      this.histories[0].append(decodeTransaction(bytes));
+      append();
+    });
+    // An ensemble member acknowledges what it has logged, and a standalone server what it has applied.
+    intercept(database, 'commit', (commit) => {
+      const { lastAppendedZxid } = database;
+      const committed = commit();
+      committed.then(() => this.acknowledge(lastAppendedZxid), noop);
+      return committed;
+    });
+    intercept(database, 'apply', (apply, { header }) => {
+      if (this.member.peer === null) this.acknowledge(header.zxid);
+      return apply();
+    });
+    intercept(database, 'truncateTo', async (truncate, last) => {
+      this.truncationZxid = last;
+      const isTruncated = await truncate();
+      if (isTruncated) this.endTruncation(last);
+      this.truncationZxid = null;
+      return isTruncated;
+    });
+    intercept(database, 'replaceWith', async (replace, data) => {
+      const next = new ExpectedData(data);
+      this.histories.push(next);
+      await replace();
+      this.histories = [next];
+    });
+  }
+
+  private acknowledge(last: Zxid): void {
+    const [history] = this.histories;
+    if (last > history.acknowledgedZxid) history.acknowledgedZxid = last;
+  }
+
+  private endTruncation(last: Zxid): void {
+    this.histories[0].truncate(last);
+    this.truncationZxid = null;
+  }
+}
+
+const noop = (): void => {};
