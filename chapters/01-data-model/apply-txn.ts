@@ -79,7 +79,10 @@ function notifyBeforeChanges(tree: DataTree, header: TxnHeader, body: TxnBody): 
       return;
     case OpCode.closeSession:
       for (const path of body.record?.paths2Delete ?? []) notifyWithParent(path ?? '');
-      for (const path of tree.ephemerals(header.clientId)) notifyWithParent(path);
+      for (const path of tree.ephemerals(header.clientId)) {
+        notifyWithParent(path);
+        if (!body.record?.paths2Delete) tree.notifyBeforeUnlistedDelete(path);
+      }
       return;
     default:
       body.type satisfies ChangesNoNode;

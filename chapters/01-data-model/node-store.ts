@@ -33,6 +33,8 @@ export interface NodeCursor {
   next(): DataNode | undefined;
   /** Whether a node of the tree was created after the cursor was opened. */
   isNew(node: DataNode): boolean;
+  /** Whether `next` has already returned a node of the tree. */
+  hasVisited(node: DataNode): boolean;
   /** Releases the cursor. Call this when the iteration finishes or is abandoned. */
   end(): void;
 }
@@ -42,6 +44,8 @@ export interface NodeObserver {
   /** A transaction is about to modify or delete the node, or to create or delete one of its children. */
   beforeChange(node: DataNode): void;
   beforeAclChange(node: DataNode, newAclId: number): void;
+  /** A closeSession that has no list of paths is about to delete the node. */
+  beforeUnlistedDelete?(node: DataNode, parent: DataNode): void;
 }
 
 export interface NodeStoreOptions {
@@ -108,6 +112,7 @@ export class NodeStore {
     return {
       next: () => nodes.next(walk, walk.firstNewIndex),
       isNew: ({ path }) => !nodes.predates(path, walk),
+      hasVisited: ({ path }) => nodes.isBehind(path, walk),
       end: () => nodes.closeCursor(walk),
     };
   }
@@ -173,6 +178,11 @@ export class NodeStore {
   notifyBeforeChange(path: string): void {
     const node = this.nodes.get(path);
     if (node !== undefined) for (const observer of this.observers) observer.beforeChange(node);
+  }
+
+  notifyBeforeUnlistedDelete(path: string): void {
+    const parent = this.require(parentPath(path));
+    for (const observer of this.observers) observer.beforeUnlistedDelete?.(this.require(path), parent);
   }
 
   /** Invalidates a node's digest after its data or stat has changed. */

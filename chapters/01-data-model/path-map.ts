@@ -142,6 +142,11 @@ export class PathMap<V extends object> {
     return index !== FREE && index < cursor.firstNewIndex;
   }
 
+  /** Whether the cursor has passed a path that is in the map. */
+  isBehind(path: string, cursor: Cursor): boolean {
+    return this.indexAt(this.slotOf(path), path) < cursor.nextIndex;
+  }
+
   closeCursor(cursor: Cursor): void {
     this.cursors.delete(cursor);
   }

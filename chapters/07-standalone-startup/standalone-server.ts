@@ -166,7 +166,7 @@ export class StandaloneServer {
 
   private setupRequestProcessors(owner: ChainOwner, database: Database): PrimaryChain {
     const { cnxns } = this;
-    const { clock, log } = this.world;
+    const { clock, log, random } = this.world;
     const dependencies = {
       clock,
       append: ({ txn }: Request): void => {
@@ -190,6 +190,7 @@ export class StandaloneServer {
       settings: this.config,
       clock,
       log,
+      random,
       database,
       owner,
       next,

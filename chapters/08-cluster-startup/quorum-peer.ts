@@ -146,7 +146,6 @@ export class QuorumPeer implements ElectingPeer {
         barrier: this.reconfiguration.store,
       };
       const database = await openDatabase(world, settings);
-      await database.makeDurable();
       const { lastAppendedZxid } = database;
       const epochs = loadEpochs(world, `${server.dataDir}/${VERSION_DIR}`, lastAppendedZxid);
       this.storage = { database, epochs };

@@ -5,6 +5,7 @@
  *
  * @apache server.quorum.ReadOnlyZooKeeperServer
  */
+import type { DataTree } from '#01-data-model/data-tree.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { Election } from '#08-cluster-startup/role.js';
 import { ReadOnlyChain } from '#12-request-processors/read-only-chain.js';
@@ -29,7 +30,7 @@ export function withReadOnlyMode(election: Election, peer: ReadOnlyModePeer): El
       const graceMs = Math.max(MIN_GRACE_MS, member.serverConfig.tickTimeMs);
       let server: ZooKeeperServer | null = null;
       const timer = member.world.clock.schedule(graceMs, () => {
-        server = startReadOnlyServer(member, (error) => peer.onFailure(error));
+        if (isConsistent(member.database.tree)) server = startReadOnlyServer(member, (error) => peer.onFailure(error));
       });
       try {
         return await election.lookForLeader();
@@ -44,6 +45,10 @@ export function withReadOnlyMode(election: Election, peer: ReadOnlyModePeer): El
     shutdown: () => election.shutdown(),
   };
 }
+
+/** A fuzzy snapshot that lacks the end of its log, as Apache's server can leave it, may hold part of a multi. */
+const isConsistent = ({ digest, lastProcessedZxid }: DataTree): boolean =>
+  digest === null || digest.fuzzyUntilZxid <= lastProcessedZxid;
 
 /** Its sessions are local, because it cannot reach other servers. */
 function startReadOnlyServer(member: EnsembleMember, onFailure: (error: unknown) => void): ZooKeeperServer {

@@ -47,6 +47,7 @@ import { SessionHandover } from '#10-client-cnxn/session/session-handover.js';
 import { WritableServerSearch } from '#10-client-cnxn/session/writable-server-search.js';
 import { SessionExpiry } from '#10-client-cnxn/session-expiry.js';
 import { ClientWatchRegistry } from '#10-client-cnxn/watches/client-watch-registry.js';
+import { isThrottledRestore } from '#10-client-cnxn/watches/set-watches-batches.js';
 import { formatAddress } from '#runtime/network-error.js';
 import type { Credentials } from '#security/sasl/digest-md5.js';
 
@@ -379,6 +380,8 @@ export class ClientCnxn {
       default: {
         const { request } = this.requests.receive(header, archive);
         if (request.type === OpCode.closeSession) this.terminate('closed');
+        else if (isThrottledRestore(request, header))
+          socket.fail(new Error('the server is too busy to restore the watches'));
         else if (this.isSwitchingServer) this.switchServer();
       }
     }

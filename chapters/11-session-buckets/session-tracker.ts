@@ -25,6 +25,8 @@ export interface Session {
    * rejected.
    */
   owner: bigint | null;
+  /** Set only on a server that has local sessions, for a session that is not one of them. */
+  isGlobal?: true;
 }
 
 export class SessionTracker {

@@ -8,13 +8,13 @@
  *
  * @apache server.ZooKeeperServer#setupRequestProcessors
  */
-import type { Clock, Log } from '#00-introduction/world.js';
+import type { Clock, Log, Random } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { looksLikeTtl } from '#01-data-model/ephemeral-owner.js';
 import { hex, NO_SESSION, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
-import { firstSessionIdAfter } from '#09-session-creation/session-handshake.js';
+import { firstUnusedSessionId } from '#09-session-creation/first-unused-id.js';
 import { type Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
 import { ContainerManager, type ContainerSettings } from '#12-request-processors/containers/container-manager.js';
 import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
@@ -40,6 +40,7 @@ export interface PrimaryChainDependencies {
   readonly serverId: bigint;
   readonly clock: Clock;
   readonly log: Log;
+  readonly random: Random;
   readonly settings: PrimarySettings;
   readonly database: Database;
   /** New transactions get the zxids after this one. */
@@ -79,7 +80,7 @@ export class PrimaryChain implements RequestChain {
     this.dependencies = dependencies;
     this.mode = mode;
     this.isReplicated = dependencies.readBarrier !== undefined;
-    const firstId = firstSessionIdAfter(database, clock.wallMs(), Number(BigInt.asUintN(8, serverId)));
+    const firstId = firstUnusedSessionId(database, dependencies, serverId);
     const expire = (session: Session): void => this.expire(session);
     this.sessions = new SessionTracker(clock, settings.tickTimeMs, firstId, expire, dependencies.expiryHorizonMs);
     for (const [id, timeoutMs] of database.sessionTimeoutsMs) this.sessions.track(id, timeoutMs);
@@ -237,10 +238,13 @@ export class PrimaryChain implements RequestChain {
   }
 
   private submitDeleteContainer(path: string): void {
-    const { log, serverId } = this.dependencies;
+    const { log, serverId, settings } = this.dependencies;
     log.info(`deleting ${path}, an empty container or expired TTL node`);
     const internalSession: Session = { id: NO_SESSION, timeoutMs: 0, isClosing: false, owner: serverId };
-    this.submitInternal(internalSession, deleteContainer, { path });
+    this.submitInternal(internalSession, deleteContainer, {
+      path,
+      maxNeverUsedMs: settings.containerMaxNeverUsedIntervalMs,
+    });
   }
 
   private submitInternal(session: Session, operation: Operation, record: unknown): void {

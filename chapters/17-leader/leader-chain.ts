@@ -38,6 +38,7 @@ export function setupRequestProcessors(
       settings: member.serverConfig,
       clock: world.clock,
       log: world.log,
+      random: world.random,
       database,
       owner,
       // A restored snapshot has taken the first zxid of the epoch.

@@ -44,7 +44,7 @@ function decodeBody(
   member: EnsembleMember,
   sessions: SessionTracker,
   owner: ServerId,
-  { sessionId: id, opcode, body }: RequestPacket,
+  { sessionId: id, opcode, body, isGlobalSession }: RequestPacket,
 ): Pick<Request, 'session' | 'operation' | 'record'> {
   const archive = new BinaryInputArchive(body, 0, body.length, body.length);
   if (opcode === OpCode.createSession) {
@@ -52,7 +52,12 @@ function decodeBody(
     session.owner = owner;
     return { session, operation: createSession, record: null };
   }
-  const session = sessions.get(id) ?? { id, timeoutMs: 0, isClosing: !isForeignLocalSession(member, id), owner };
+  const session = sessions.get(id) ?? {
+    id,
+    timeoutMs: 0,
+    isClosing: isGlobalSession ?? !mayBeLocal(member, id),
+    owner,
+  };
   if (opcode === OpCode.closeSession) return { session, operation: closeSession, record: null };
   const decoded = decodeRequest(opcode, archive);
   // An unknown operation still needs a transaction, because the learner waits for one before it continues.
@@ -61,5 +66,5 @@ function decodeBody(
 }
 
 /** A local session of another server is open although the leader does not track it. */
-const isForeignLocalSession = ({ id: leaderId, quorumSettings }: EnsembleMember, id: SessionId): boolean =>
+const mayBeLocal = ({ id: leaderId, quorumSettings }: EnsembleMember, id: SessionId): boolean =>
   quorumSettings.localSessionsEnabled && serverIdOf(id) !== Number(BigInt.asUintN(8, leaderId));

@@ -79,8 +79,10 @@ export function encodePacket(packet: ZabPacket): Buffer {
     }
     case PacketType.upToDate:
       return encodeRecord(type, NO_PACKET_ZXID);
-    case PacketType.request:
-      return encodeRecord(type, NO_PACKET_ZXID, encodeRequest(packet), packet.identities && [...packet.identities]);
+    case PacketType.request: {
+      const marker = packet.isGlobalSession ? NO_ZXID : NO_PACKET_ZXID;
+      return encodeRecord(type, marker, encodeRequest(packet), packet.identities && [...packet.identities]);
+    }
     case PacketType.proposal:
     case PacketType.inform:
       return encodeRecord(type, packet.txn.zxid, packet.txn.bytes);
@@ -111,7 +113,8 @@ export function encodePacket(packet: ZabPacket): Buffer {
 export function toRequestPacket({ session, xid, operation, raw, identities }: Request): RequestPacket {
   // A createSession comes from the connection handshake and has no client record. Its body is the session timeout.
   const { opcode, body } = raw ?? { opcode: operation.opcode, body: encodeInt(session.timeoutMs) };
-  return { type: PacketType.request, sessionId: session.id, xid, opcode, body, identities };
+  const packet = { type: PacketType.request, sessionId: session.id, xid, opcode, body, identities };
+  return session.isGlobal ? { ...packet, isGlobalSession: true } : packet;
 }
 
 function encodeRecord(
@@ -249,6 +252,7 @@ function decodeFromLearner(record: QuorumPacket): LearnerPacket {
         opcode: payload.readInt32BE(12),
         body: payload.subarray(REQUEST_HEADER_BYTES),
         identities: authinfo,
+        ...(packetZxid === NO_ZXID && { isGlobalSession: true }),
       };
     }
     case PacketType.ping:

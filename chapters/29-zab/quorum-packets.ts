@@ -177,6 +177,11 @@ export interface RequestPacket {
   readonly body: Buffer;
   /** The client's authenticated identities, for ACL checks. */
   readonly identities: readonly Id[] | null;
+  /**
+   * Zoowalk only: the session is not local, so it has ended if the leader does not know it. This is sent as 0 in the
+   * zxid field, which Apache's leader ignores.
+   */
+  readonly isGlobalSession?: true;
 }
 
 /** Leader to follower: log this transaction, then acknowledge it. */

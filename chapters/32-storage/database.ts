@@ -26,7 +26,6 @@ import { compareHistories } from '#32-storage/discarded/history-relation.js';
 import { DivergenceCheck } from '#32-storage/divergence-check.js';
 import type { RecoveryResult } from '#32-storage/recovery.js';
 import { Snapshotter } from '#32-storage/snapshotter.js';
-import { makeDurable } from '#32-storage/startup/make-durable.js';
 import type { StartupFindings } from '#32-storage/startup/startup-findings.js';
 import { applyTransaction, recordSessionId, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { beginReplacement, finishReplacement, REPLACEMENT_PREFIX, truncateLog } from '#32-storage/truncate-log.js';
@@ -83,7 +82,9 @@ export class Database {
     this.history = new TxnHistory(this.committedLog, () =>
       historySources(disk, settings, this.tree, this.txnLog.index),
     );
-    const source = { directories: settings, data: () => this.data, txnLog: () => this.txnLog };
+    // An ensemble member may apply a transaction that only the other members have logged so far.
+    const syncLog = async (): Promise<void> => (settings.isNonBlocking ? this.txnLog.commit() : undefined);
+    const source = { directories: settings, data: () => this.data, txnLog: () => this.txnLog, syncLog };
     this.snapshotter = new Snapshotter(world, settings, source);
     this.divergence = new DivergenceCheck(clock, log);
     this.stats = new DatabaseStats(clock, log, settings.fsyncWarningThresholdMs);
@@ -148,10 +149,10 @@ export class Database {
 
   /**
    * Like `commit`, but blocks. A change of membership must be durable in its own file before it is in the log, so while
-   * that file is being written (the barrier), this leaves the batch to the next `commit`.
+   * that file is being written (the barrier), or during another commit, this leaves the batch to the next `commit`.
    */
   commitNow(): void {
-    if (this.settings.barrier?.pending) return;
+    if (this.settings.barrier?.pending || this.txnLog.isCommitting) return;
     const startMs = this.stats.onFsyncStart();
     this.txnLog.commitNow();
     this.stats.onFsyncEnd(startMs);
@@ -188,14 +189,6 @@ export class Database {
   // ---------------------------------------------------------------------------------------- in an ensemble
 
   /**
-   * Zoowalk only: fsyncs what was on disk at startup. Call this before voting, since other servers then rely on the log.
-   * @throws {DiskError} (as a rejection)
-   */
-  makeDurable(): Promise<void> {
-    return makeDurable(this.disk, this.settings);
-  }
-
-  /**
    * Returns the committed transactions that a leader needs to bring a learner up to date (DIFF).
    * @param from the list starts with this zxid or, if it is absent, with the last one before it
    * @returns null if the range is neither in `committedLog` nor among those that `history` has just read from the log
@@ -214,12 +207,13 @@ export class Database {
    * @param uncommitted oldest first; proposals that were not appended are skipped
    * @throws {DiskError} (as a rejection)
    */
-  async applyUncommitted(uncommitted: readonly LoggedTxn[]): Promise<void> {
-    await this.quiesce();
-    await this.commit();
-    for (const txn of uncommitted) {
-      if (txn.zxid <= this.lastAppended) this.applyCommitted(txn, decodeTransaction(txn.bytes));
-    }
+  applyUncommitted(uncommitted: readonly LoggedTxn[]): Promise<void> {
+    return this.whileIdle(async () => {
+      await this.commit();
+      for (const txn of uncommitted) {
+        if (txn.zxid <= this.lastAppended) this.applyCommitted(txn, decodeTransaction(txn.bytes));
+      }
+    });
   }
 
   /**
@@ -228,15 +222,16 @@ export class Database {
    * log. Nothing has changed in that case, and the server needs a snapshot from the leader
    * @throws {DiskError} (as a rejection)
    */
-  async truncateTo(last: Zxid): Promise<boolean> {
-    await this.quiesce();
-    const earlier = recoverUpTo(this.disk, this.log, this.settings, last);
-    // A fuzzy snapshot that was finished after `last` may hold effects of the transactions being discarded.
-    if (earlier?.tree.lastProcessedZxid !== last || !earlier.isComplete) return false;
-    this.withLogClosed(() => truncateLog(this.disk, this.log, this.settings, last, maxStoredBytes(this.settings)));
-    this.installData(earlier);
-    this.snapshotter.last = earlier.snapshot;
-    return true;
+  truncateTo(last: Zxid): Promise<boolean> {
+    return this.whileIdle(() => {
+      const earlier = recoverUpTo(this.disk, this.log, this.settings, last);
+      // A fuzzy snapshot that was finished after `last` may hold effects of the transactions being discarded.
+      if (earlier?.tree.lastProcessedZxid !== last || !earlier.isComplete) return false;
+      this.withLogClosed(() => truncateLog(this.disk, this.log, this.settings, last, maxStoredBytes(this.settings)));
+      this.installData(earlier);
+      this.snapshotter.last = earlier.snapshot;
+      return true;
+    });
   }
 
   /**
@@ -244,22 +239,23 @@ export class Database {
    * the new snapshot is durable, because a quorum member must never lose what it has acknowledged.
    * @throws {DiskError} (as a rejection)
    */
-  async replaceWith(data: TreeAndSessions): Promise<void> {
-    await this.quiesce();
-    // The old files are set aside, and kept longer if the old tree has changes that the new one lacks.
-    beginReplacement(this.disk, this.log, this.settings, await compareHistories(this.tree, data.tree, this.clock));
-    // Once this file is durable, the replacement is decided: after a crash, the next startup finishes it.
-    await this.snapshotter.write(data, { prefix: REPLACEMENT_PREFIX });
-    this.withLogClosed(() => finishReplacement(this.disk, this.log, this.settings));
-    this.installData({ ...this.data, ...data });
+  replaceWith(data: TreeAndSessions): Promise<void> {
+    return this.whileIdle(async () => {
+      // The old files are set aside, and kept longer if the old tree has changes that the new one lacks.
+      beginReplacement(this.disk, this.log, this.settings, await compareHistories(this.tree, data.tree, this.clock));
+      // Once this file is durable, the replacement is decided: after a crash, the next startup finishes it.
+      await this.snapshotter.write(data, { prefix: REPLACEMENT_PREFIX });
+      this.withLogClosed(() => finishReplacement(this.disk, this.log, this.settings));
+      this.installData({ ...this.data, ...data });
+    });
   }
 
   /**
-   * Waits for the snapshot and the fsync in progress: a snapshot must hold only committed data, and a file cannot be
-   * closed during its fsync.
+   * Runs a task once the snapshot and the fsync in progress have ended, and keeps backups waiting. A snapshot must not
+   * hold data that is uncommitted or being replaced, and a file cannot be closed during its fsync.
    */
-  private async quiesce(): Promise<void> {
-    await Promise.allSettled([this.snapshotter.finish(), this.lastFsync]);
+  private whileIdle<T>(task: () => T | Promise<T>): Promise<T> {
+    return this.snapshotter.whileIdle(() => this.lastFsync.then(task, task));
   }
 
   /** After a failure only a restart can repair the files, so later commits report the same error, which stops the server. */

@@ -38,6 +38,8 @@ export interface SnapshotSettings {
   readonly throttle?: SnapshotThrottle;
   /** Whether the file holds exactly the state at the zxid in its name. Default: a fuzzy snapshot. */
   readonly isPointInTime?: boolean;
+  /** What the complete file waits for before it gets its name. Default: nothing. */
+  readonly beforeRename?: () => Promise<void>;
 }
 
 /** Estimates the size of a snapshot. It ignores ACLs and sessions, and assumes ASCII paths. */
@@ -60,6 +62,7 @@ export async function takeSnapshot(
   const unfinished = `${directory}/${UNFINISHED_PREFIX}${name}`;
   try {
     await writeSnapshot(disk, unfinished, tree, sessionTimeoutsMs, settings);
+    await settings.beforeRename?.();
     await disk.renameAsync(unfinished, path);
     await disk.syncDirectoryAsync(directory);
     return path;

@@ -38,6 +38,8 @@ interface SnapshotSource {
   readonly directories: DataDirectories;
   data(): TreeAndSessions;
   txnLog(): Pick<TxnLog, 'roll' | 'sizeBytes'>;
+  /** Resolves once the log holds every transaction that the tree has. */
+  syncLog(): Promise<void>;
 }
 
 type Dependencies = Pick<World, 'clock' | 'disk' | 'log' | 'random'>;
@@ -143,16 +145,16 @@ export class Snapshotter {
     return this.exclusively(() => this.writeThrottled({ isPointInTime: true }));
   }
 
-  /** Lets the snapshot in progress run at full speed. @returns its end; null if there is none */
-  finish(): Promise<unknown> | null {
+  /** Lets the snapshot in progress finish at full speed, and then runs a task during which no other one begins. */
+  whileIdle<T>(task: () => Promise<T>): Promise<T> {
     this.throttle?.disable();
-    return this.inProgress;
+    return this.exclusively(task);
   }
 
-  /** Like `finish`, and no further snapshot becomes due. */
-  close(): Promise<unknown> | null {
+  /** Waits for the snapshots that have been requested. No further one becomes due. */
+  close(): Promise<void> {
     this.isClosed = true;
-    return this.finish();
+    return this.whileIdle(async () => {});
   }
 
   private async attempt(write: () => Promise<string>): Promise<void> {
@@ -166,9 +168,9 @@ export class Snapshotter {
     }
   }
 
-  private async exclusively(write: () => Promise<string>): Promise<string> {
+  private async exclusively<T>(task: () => Promise<T>): Promise<T> {
     while (this.inProgress) await this.inProgress;
-    const result = write();
+    const result = task();
     this.inProgress = result
       .catch(() => {})
       .finally(() => {
@@ -200,7 +202,7 @@ export class Snapshotter {
     while (barrier?.pending) await barrier.pending;
     const startMs = clock.monotonicMs();
     const { lastProcessedZxid } = tree;
-    const settings = { lastZxid, compression, ...options };
+    const settings = { lastZxid, compression, beforeRename: () => this.source.syncLog(), ...options };
     const path = await takeSnapshot(disk, this.source.directories.snapshotDirectory, tree, sessionTimeoutsMs, settings);
     this.last = { name: formatSnapshotName(lastProcessedZxid, compression), zxid: lastProcessedZxid, compression };
     this.needsManyLogs = false;

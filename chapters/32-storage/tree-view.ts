@@ -80,16 +80,28 @@ export abstract class TreeView implements NodeObserver {
  *
  * A node that is given an ACL missing from the table is shown as it was just before. Its new ACL cannot be written, and
  * any substitute could expose data to clients that were never allowed to read it.
+ *
+ * Zoowalk only: an ephemeral node is shown even after a closeSession without a list of paths has deleted it, if its
+ * parent has been shown. Replay finds such nodes only in the tree, and would otherwise leave the parent's pzxid behind.
  */
 export class FuzzyView extends TreeView {
+  private readonly deletedNodes: DataNode[] = [];
+
   beforeChange(): void {}
 
   beforeAclChange(node: DataNode, newAclId: number): void {
     if (!this.aclIds.has(newAclId)) this.preserve(node);
   }
 
+  beforeUnlistedDelete(node: DataNode, parent: DataNode): void {
+    const { walk } = this;
+    if (walk.isNew(node) || walk.hasVisited(node) || !walk.hasVisited(parent)) return;
+    this.preserve(node);
+    this.deletedNodes.push(node);
+  }
+
   protected nextNode(): DataNode | undefined {
-    return this.walk.next();
+    return this.deletedNodes.pop() ?? this.walk.next();
   }
 }
 

@@ -109,6 +109,8 @@ export function finishReplacement(disk: Disk, log: Log, directories: DataDirecto
   const { snapshotDirectory } = directories;
   const replacement = disk.list(snapshotDirectory).find((name) => name.startsWith(REPLACEMENT_PREFIX));
   if (replacement !== undefined) {
+    // A killed process may not have made the name durable, and the logs may be on another disk.
+    disk.syncDirectory(snapshotDirectory);
     // Earlier Zoowalk versions did not write a marker.
     const set = findMarkers(disk, directories).at(-1) ?? beginReplacement(disk, log, directories, 'diverged');
     if (set) {

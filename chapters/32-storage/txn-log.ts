@@ -94,6 +94,11 @@ export class TxnLog {
     return this.pending.sizeBytes;
   }
 
+  /** Whether a non-blocking commit is in flight. */
+  get isCommitting(): boolean {
+    return this.inFlight !== null;
+  }
+
   /** Starts a new file at the next commit. Until then, the current file may have an fsync in flight. */
   roll(): void {
     this.rollRequested = true;

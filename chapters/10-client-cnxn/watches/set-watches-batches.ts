@@ -7,7 +7,8 @@
  */
 
 import { type BinaryOutputArchive, juteStringByteLength } from '#04-serialization/binary-archive.js';
-import { SetWatches, SetWatches2 } from '#05-jute/records/proto.js';
+import { type ReplyHeader, SetWatches, SetWatches2 } from '#05-jute/records/proto.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { type ClientWatchRegistry, type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch-registry.js';
@@ -43,6 +44,13 @@ export function* setWatchesBatches(watches: ClientWatchRegistry, relativeZxid: Z
   }
   if (sizeBytes > BATCH_OVERHEAD_BYTES) yield toRequest(batch, relativeZxid);
 }
+
+/**
+ * Whether an overloaded Apache server has refused a batch. Apache's client then loses those watches unawares, and
+ * Zoowalk's reconnects, to restore them again from the same zxid.
+ */
+export const isThrottledRestore = ({ operation }: { readonly operation: string }, { err }: ReplyHeader): boolean =>
+  err === ErrorCode.ThrottledOp && operation === 'setWatches';
 
 type Batch = Record<WatchKind, string[]>;
 

@@ -5,9 +5,8 @@
  * @apache server.ContainerManager
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
-import type { DataNode } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { ttlMsOf } from '#01-data-model/ephemeral-owner.js';
+import { isExpired } from '#12-request-processors/operations/delete-container.js';
 
 export interface ContainerSettings {
   readonly containerCheckIntervalMs: number;
@@ -25,7 +24,7 @@ export class ContainerManager {
   private readonly requestDeletion: (path: string) => void;
   private timer: Timer | null = null;
 
-  /** @param requestDeletion submits the deletion, which fails if the node has gained a child in the meantime */
+  /** @param requestDeletion submits the deletion, which fails if the node has been used in the meantime */
   constructor(clock: Clock, tree: DataTree, settings: ContainerSettings, requestDeletion: (path: string) => void) {
     this.clock = clock;
     this.tree = tree;
@@ -60,15 +59,12 @@ export class ContainerManager {
     const nowMs = this.clock.wallMs();
     for (const path of this.tree.selfDeletingPaths()) {
       const node = this.tree.get(path);
-      if (node && node.childCount === 0 && this.isExpired(node, nowMs)) yield path;
+      if (
+        node &&
+        node.childCount === 0 &&
+        isExpired(this.tree, node, nowMs, this.settings.containerMaxNeverUsedIntervalMs)
+      )
+        yield path;
     }
-  }
-
-  private isExpired(node: DataNode, nowMs: number): boolean {
-    const unchangedMs = nowMs - node.mtime;
-    if (this.tree.kind(node.ephemeralOwner) === 'ttl') return unchangedMs > ttlMsOf(node.ephemeralOwner);
-    if (node.cversion > 0) return true;
-    const { containerMaxNeverUsedIntervalMs: neverUsedMs } = this.settings;
-    return neverUsedMs !== 0 && unchangedMs > neverUsedMs;
   }
 }

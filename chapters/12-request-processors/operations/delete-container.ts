@@ -1,4 +1,7 @@
+import type { DataTree } from '#01-data-model/data-tree.js';
+import { ttlMsOf } from '#01-data-model/ephemeral-owner.js';
 import { parentPath } from '#01-data-model/node-path.js';
+import type { StatPersisted } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { recordDeletion } from '#12-request-processors/operations/delete.js';
@@ -6,22 +9,32 @@ import type { WriteOperation } from '#12-request-processors/operations/operation
 
 /**
  * Deletes an empty container or an expired TTL node. Only the server itself issues this request. The node is checked
- * again, because a child may have been created since the scan.
+ * again, because it may have gained a child since the scan. Only Zoowalk also notices that it was set or created again.
  */
-export const deleteContainer: WriteOperation<{ readonly path: string }> = {
+export const deleteContainer: WriteOperation<{ readonly path: string; readonly maxNeverUsedMs: number }> = {
   kind: 'write',
   opcode: OpCode.deleteContainer,
   decode: () => {
     throw KeeperException.of(ErrorCode.Unimplemented);
   },
-  prepare({ state, zxid }, { path }) {
+  prepare({ state, zxid, timeMs }, { path, maxNeverUsedMs }) {
     const node = state.changes.require(path);
     if (node.childCount > 0) throw KeeperException.of(ErrorCode.NotEmpty);
-    const kind = state.tree.kind(node.ephemeralOwner);
-    if (kind !== 'container' && kind !== 'ttl') throw KeeperException.of(ErrorCode.BadVersion);
+    if (!isExpired(state.tree, node, timeMs, maxNeverUsedMs)) throw KeeperException.of(ErrorCode.BadVersion);
     const parent = state.changes.require(parentPath(path));
     recordDeletion(state.changes, parent, node, zxid);
     return { type: OpCode.deleteContainer, record: { path } };
   },
   writeReply() {},
 };
+
+/**
+ * Whether a node without children is due for deletion.
+ * @param maxNeverUsedMs how long a container may wait for its first child; 0 for no limit
+ */
+export function isExpired(tree: DataTree, node: StatPersisted, nowMs: number, maxNeverUsedMs: number): boolean {
+  const kind = tree.kind(node.ephemeralOwner);
+  const unchangedMs = nowMs - node.mtime;
+  if (kind === 'ttl') return unchangedMs > ttlMsOf(node.ephemeralOwner);
+  return kind === 'container' && (node.cversion > 0 || (maxNeverUsedMs !== 0 && unchangedMs > maxNeverUsedMs));
+}

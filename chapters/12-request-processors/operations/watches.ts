@@ -16,10 +16,14 @@ import type { ReadOperation } from '#12-request-processors/operations/operation.
 const ADD_PERSISTENT = 0;
 const ADD_PERSISTENT_RECURSIVE = 1;
 
-/** Restores the watches that a reconnecting client had on its previous connection. */
+/**
+ * Restores the watches that a reconnecting client had on its previous connection. Apache's clients ignore the reply, so
+ * Zoowalk never throttles this request.
+ */
 export const setWatches: ReadOperation<SetWatches> = {
   kind: 'read',
   opcode: OpCode.setWatches,
+  isNeverThrottled: true,
   decode: SetWatches.read,
   beforeReply: ({ tree, watches }, request, { watcher }) => restoreWatches(tree, watches, request, watcher),
   writeReply() {},
@@ -28,6 +32,7 @@ export const setWatches: ReadOperation<SetWatches> = {
 export const setWatches2: ReadOperation<SetWatches2> = {
   kind: 'read',
   opcode: OpCode.setWatches2,
+  isNeverThrottled: true,
   decode: SetWatches2.read,
   beforeReply: ({ tree, watches }, request, { watcher }) => restoreWatches(tree, watches, request, watcher),
   writeReply() {},

@@ -9,13 +9,14 @@
  *
  * @apache server.quorum.UpgradeableSessionTracker, server.quorum.QuorumZooKeeperServer
  */
-import type { Clock, Log } from '#00-introduction/world.js';
+import type { Clock, Log, Random } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, type SessionId } from '#06-network-protocol/ids.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { type CreateMode, isCreateMode, isEphemeral } from '#06-network-protocol/znode/create-mode.js';
-import { firstSessionIdAfter, type SessionHistory } from '#09-session-creation/session-handshake.js';
+import { firstUnusedSessionId } from '#09-session-creation/first-unused-id.js';
+import type { SessionHistory } from '#09-session-creation/session-handshake.js';
 import { type Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
 import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
 import { create, create2 } from '#12-request-processors/operations/create.js';
@@ -28,6 +29,7 @@ import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processor
 export interface LocalSessionsDependencies {
   readonly clock: Clock;
   readonly log: Log;
+  readonly random: Random;
   readonly serverId: bigint;
   readonly tickTimeMs: number;
   /** Whether a local session may be upgraded to a global one. If not, its ephemeral creates fail. */
@@ -45,7 +47,7 @@ export class LocalSessions implements RequestChain {
   /** @param chain the role's chain */
   constructor(dependencies: LocalSessionsDependencies, chain: RequestChain) {
     const { clock, serverId, tickTimeMs, history, owner } = dependencies;
-    const firstId = firstSessionIdAfter(history, clock.wallMs(), Number(BigInt.asUintN(8, serverId)));
+    const firstId = firstUnusedSessionId(history, dependencies, serverId, true);
     this.dependencies = dependencies;
     this.chain = chain;
     this.localSessions = new SessionTracker(clock, tickTimeMs, firstId, (session) => this.expire(session));
@@ -124,6 +126,7 @@ export class LocalSessions implements RequestChain {
       `upgrading local session 0x${hex(session.id)} to a global session to create an ephemeral node`,
     );
     this.localSessions.remove(session.id);
+    session.isGlobal = true;
     this.chain.upgradeSession(session);
   }
 
@@ -145,6 +148,7 @@ export class LocalSessions implements RequestChain {
 
   resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
     if (!this.isLocal(session)) {
+      session.isGlobal = true;
       this.chain.resume(session, timeoutMs, callback);
       return;
     }

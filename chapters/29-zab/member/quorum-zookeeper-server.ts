@@ -23,9 +23,9 @@ export function createQuorumZooKeeperServer(
   initConfigNode(database.tree, member.verifier, world.clock.wallMs());
   const { localSessionsEnabled, localSessionsUpgradingEnabled: isUpgradingEnabled } = member.quorumSettings;
   const withLocalSessions = (owner: ChainOwner): RequestChain => {
-    const { clock, log } = world;
+    const { clock, log, random } = world;
     const { tickTimeMs } = config;
-    const dependencies = { clock, log, serverId, tickTimeMs, isUpgradingEnabled, history: database, owner };
+    const dependencies = { clock, log, random, serverId, tickTimeMs, isUpgradingEnabled, history: database, owner };
     return new LocalSessions(dependencies, createChain(owner));
   };
   const createRoleChain = localSessionsEnabled ? withLocalSessions : createChain;

@@ -1,12 +1,14 @@
 /** Runs recovery for a database: at startup, and again to return to an earlier zxid. */
 
 import type { Disk, Log } from '#00-introduction/world.js';
+import { lowerInt } from '#04-serialization/long-halves.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
-import type { RecoverySettings } from '#32-storage/data-files.js';
+import { DataFiles, type RecoverySettings } from '#32-storage/data-files.js';
 import { type RecoveryResult, recover } from '#32-storage/recovery.js';
-import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { logGapError, RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { epochBoundariesOf } from '#32-storage/txn-log/epoch-boundaries.js';
 
 export interface RecoveredData extends RecoveryResult {
   /** The snapshot that recovery started from. */
@@ -18,7 +20,26 @@ export function recoverData(disk: Disk, log: Log, settings: RecoverySettings): R
   const onSnapshotLoaded = (file: SnapshotFileName): void => {
     snapshot = file;
   };
-  return { ...recover(disk, log, { ...settings, onSnapshotLoaded }), snapshot };
+  const recovered = { ...recover(disk, log, { ...settings, onSnapshotLoaded }), snapshot };
+  checkNoEpochIsCutShort(new DataFiles(disk, log, settings).snapshots, recovered, settings);
+  return recovered;
+}
+
+/**
+ * The logs do not show whether the end of an epoch is missing, but the name of an unusable snapshot may. Apache's server
+ * leaves such a gap behind a SNAP, and behind a snapshot that was ahead of its log at a power loss.
+ * @throws {RecoveryError}
+ */
+function checkNoEpochIsCutShort(
+  snapshots: readonly SnapshotFileName[],
+  { tree }: RecoveryResult,
+  { logDirectory }: RecoverySettings,
+): void {
+  for (const [next, last] of epochBoundariesOf(tree)) {
+    // A counter of 0 marks the start of an epoch, and is not a transaction.
+    const isInGap = ({ zxid }: SnapshotFileName): boolean => zxid > last && zxid < next && lowerInt(zxid) !== 0;
+    if (snapshots.some(isInGap)) throw logGapError(logDirectory, last, next);
+  }
 }
 
 /** Recovers without the transactions after `last`. Returns null if the files on disk do not allow that. */

@@ -19,6 +19,7 @@ import type { RecoveryResult } from '#32-storage/recovery.js';
 import { assignFirstZxid, isCopiedBackup } from '#32-storage/restore/copied-backup.js';
 import { ensureDirectory, prepareDirectories } from '#32-storage/startup/data-directories.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
+import { makeDurable } from '#32-storage/startup/make-durable.js';
 import { startAutopurge } from '#32-storage/startup/start-autopurge.js';
 import { StartupProgress } from '#32-storage/startup/startup-progress.js';
 
@@ -55,6 +56,8 @@ async function loadDatabase(
   const progress = new StartupProgress(world.clock, log);
   const recovered = recoverData(disk, log, { ...settings, progress });
   progress.finish(`${recovered.tree.nodeCount} nodes and ${recovered.replayed} transactions after the snapshot`);
+  // Votes, replies and the next snapshot rely on what has been read.
+  await makeDurable(disk, settings);
   if (mayLackLog(recovered)) lockNodesWithLostAcl(recovered.tree, log);
   const hasNewZxid = assignFirstZxid(recovered.tree);
   const { logs, snapshots } = new DataFiles(disk, log, settings);

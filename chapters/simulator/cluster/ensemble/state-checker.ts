@@ -27,6 +27,7 @@ import { intercept } from '#29-zab/simulation/with-overrides.js';
 import type { ReportViolation, Violation, ZabChecker } from '#29-zab/simulation/zab-checker.js';
 import type { Database } from '#32-storage/database.js';
 import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';
+import { FuzzyView } from '#32-storage/tree-view.js';
 import { DurableState } from '#simulator/cluster/ensemble/durable-state.js';
 import { RecoveryChecker } from '#simulator/cluster/ensemble/recovery-checker.js';
 import { ReplyChecker } from '#simulator/cluster/ensemble/reply-checker.js';
@@ -144,11 +145,11 @@ export class StateChecker {
     if (divergence.mismatches > 0) this.fail('digests-match', `server ${id} has another digest than its leader had`);
   }
 
-  private checkSnapshot(id: ServerId, { snapshotter, tree: { lastProcessedZxid } }: Database): void {
-    const { inProgress } = snapshotter as unknown as { inProgress: object | null };
-    if (inProgress === null) return;
-    const startZxid = this.snapshotStarts.get(inProgress) ?? lastProcessedZxid;
-    this.snapshotStarts.set(inProgress, startZxid);
+  private checkSnapshot(id: ServerId, { tree: { lastProcessedZxid, observers } }: Database): void {
+    const view = [...observers].find((observer) => observer instanceof FuzzyView);
+    if (view === undefined) return;
+    const startZxid = this.snapshotStarts.get(view) ?? lastProcessedZxid;
+    this.snapshotStarts.set(view, startZxid);
     if (lastProcessedZxid > startZxid && !this.checker.history.has(lastProcessedZxid))
       this.fail('snapshots-hold-only-committed-data', `server ${id} has applied 0x${hex(lastProcessedZxid)}`);
   }
