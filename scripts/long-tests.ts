@@ -32,7 +32,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'chapters/simulator/cluster/election/simulated-election.test.ts',
     'chapters/simulator/cluster/ensemble/{coverage-marks,ensemble-defects,simulated-ensemble}.test.ts',
     'chapters/simulator/cluster/server/back-pressure.test.ts',
-    'chapters/simulator/cluster/server/simulated-{connections,determinism.node,durability,limits,replies}.test.ts',
+    'chapters/simulator/cluster/server/simulated-{connections,determinism.node,limits,replies}.test.ts',
     'chapters/simulator/player/story/**/*-stories.test.ts',
     'chapters/simulator/player/{ensemble-run,scenario-run,handlers/step-handlers.node}.test.ts',
   ],

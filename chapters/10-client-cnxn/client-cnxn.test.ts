@@ -578,6 +578,22 @@ describe('connection loss', () => {
     proves('CL-10', 'CL-11', 'CL-14', 'HS-7');
   });
 
+  test('a throttled SetWatches is repeated on the next connection, from the same zxid', async () => {
+    const fixture = new ClientFixture();
+    const { zk, server } = await fixture.connectedPair({
+      onRequest: (connection, { xid, type }) =>
+        type === OpCode.setWatches ? connection.reply(xid, 9, ErrorCode.ThrottledOp) : answer(connection, xid, type),
+    });
+    fixture.recordOutcome('data', zk.getData('/data', { watch: fixture.watcher }));
+    await fixture.runFor(10);
+    server.last.connection.destroy();
+    await fixture.until(() => server.connections.length === 3 && server.last.requests.length === 1);
+    expect(SetWatches.read(new BinaryInputArchive(server.last.requests[0]?.body as Buffer))).toMatchObject({
+      relativeZxid: 5n,
+      dataWatches: ['/data'],
+    });
+  });
+
   test('persistent watches are restored with SetWatches2', async () => {
     const fixture = new ClientFixture();
     const { zk, server } = await fixture.connectedPair({

@@ -254,6 +254,7 @@ test('deleteContainer needs no session, and rejects non-empty containers and ord
   });
   decide(multi, [createContainerStep('/c'), createContainerStep('/full'), createStep('/full/x'), createStep('/plain')]);
   decide(create, createRequest('/mine', { flags: CreateMode.ephemeral }));
+  decide(multi, [createStep('/c/x'), { type: OpCode.delete, record: { path: '/c/x', version: -1 } }]);
   expect(decide(deleteContainer, { path: '/c' }, server)).toEqual({
     type: OpCode.deleteContainer,
     record: { path: '/c' },

@@ -207,7 +207,7 @@ export class Database {
    * @param uncommitted oldest first; proposals that were not appended are skipped
    * @throws {DiskError} (as a rejection)
    */
-  applyUncommitted(uncommitted: readonly LoggedTxn[]): Promise<void> {
+  async applyUncommitted(uncommitted: readonly LoggedTxn[]): Promise<void> {
     return this.whileIdle(async () => {
       await this.commit();
       for (const txn of uncommitted) {
@@ -222,7 +222,7 @@ export class Database {
    * log. Nothing has changed in that case, and the server needs a snapshot from the leader
    * @throws {DiskError} (as a rejection)
    */
-  truncateTo(last: Zxid): Promise<boolean> {
+  async truncateTo(last: Zxid): Promise<boolean> {
     return this.whileIdle(() => {
       const earlier = recoverUpTo(this.disk, this.log, this.settings, last);
       // A fuzzy snapshot that was finished after `last` may hold effects of the transactions being discarded.
@@ -239,7 +239,7 @@ export class Database {
    * the new snapshot is durable, because a quorum member must never lose what it has acknowledged.
    * @throws {DiskError} (as a rejection)
    */
-  replaceWith(data: TreeAndSessions): Promise<void> {
+  async replaceWith(data: TreeAndSessions): Promise<void> {
     return this.whileIdle(async () => {
       // The old files are set aside, and kept longer if the old tree has changes that the new one lacks.
       beginReplacement(this.disk, this.log, this.settings, await compareHistories(this.tree, data.tree, this.clock));

@@ -67,7 +67,7 @@ const nodesOf = ({ tree }: Pick<Database, 'tree'>): number[] =>
 test.each([
   ['before an fsync', 0],
   ['after a failed fsync', 1],
-])('makeDurable persists the log of a process that exited %s', async (_, failSyncs) => {
+])('startup persists the log of a process that exited %s', async (_, failSyncs) => {
   for (let seed = 1; seed <= 10; seed++) {
     resetSimulation(seed);
     const database = await open();
@@ -80,7 +80,6 @@ test.each([
     machine.restart();
     const next = await open();
     expect(next.lastAppendedZxid).toBe(2n);
-    await simulation.settle(next.makeDurable());
     expect((await reopen()).lastAppendedZxid).toBe(2n);
   }
 });

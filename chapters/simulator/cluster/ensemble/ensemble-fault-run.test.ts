@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
+import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import { withVersion } from '#14-leader-election/quorum-config.js';
 import { checkSessions } from '#29-zab/simulation/session-checker.js';
-import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { EnsembleFaultRun, runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
 
@@ -33,4 +34,14 @@ test('the checkers notice a configuration off the chain, and a write on a read-o
       Object.assign(entry.packet.details.record ?? {}, { readOnly: true });
   }
   expect(checkSessions(transcript.entries, checker.history)?.invariant).toBe('read-only-servers-refuse-writes');
+});
+
+test('the checker of recovery notices a standalone server that does not fsync, although it never crashes', async () => {
+  const plan = createEnsemblePlan(1, { participants: 1, observers: 0, clients: 3, script: [] });
+  const run = new EnsembleFaultRun({ ...plan, features: ['standalone'] }, createServerRoles);
+  Object.assign(run.zoo.configuration.server, { forceSync: false });
+  // This invariant would fail first.
+  Object.assign(run.stateChecker ?? {}, { checkCommits: () => {} });
+  await run.run();
+  expect(run.violation?.invariant).toBe('recovery-keeps-acknowledged-writes');
 });

@@ -36,7 +36,7 @@ const DIAGRAM_LEGEND =
 
 const program = new Command('npm run sim --')
   .description(
-    "Runs simulated ensembles with clients, and checks ZooKeeper's guarantees. Each seed picks its own configuration and kinds of fault. A failing run is shrunk to a minimal one and printed.",
+    "Runs simulated ensembles and standalone servers with clients, and checks ZooKeeper's guarantees. Each seed picks its own configuration and kinds of fault. A failing run is shrunk to a minimal one and printed.",
   )
   .addOption(
     new Option('--seed <number>', 'seed of the first run; each further run adds 1')

@@ -4,7 +4,7 @@ import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import { Leader } from '#17-leader/leader.js';
 import { epochZxid } from '#29-zab/quorum-packets.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { retryOnConnectionLoss } from '#simulator/cluster/server/durability-workload.js';
+import { retryOnConnectionLoss } from '#testing/fixtures/retry-on-connection-loss.js';
 import { proves } from '#testing/harness/proves.js';
 
 /** The leader's private zxid counter. The test sets it directly, because four billion writes would take too long. */

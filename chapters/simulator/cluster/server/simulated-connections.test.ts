@@ -1,11 +1,9 @@
 /** Tests the guarantees that clients keep while their connections break repeatedly. */
 import { describe, expect, test } from 'vitest';
-import type { ConnectResponse } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { retryOnConnectionLoss } from '#simulator/cluster/server/durability-workload.js';
-import { runServerFaults } from '#simulator/cluster/server/server-fault-run.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import { FAULTY_NETWORK, IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
+import { retryOnConnectionLoss } from '#testing/fixtures/retry-on-connection-loss.js';
 
 /** About one chunk in 40 is lost, which resets its connection. */
 const LOSSY_NETWORK: Partial<NetworkConditions> = {
@@ -20,35 +18,7 @@ async function startOnLossyNetwork(seed: number): Promise<SimulatedServer> {
   return zoo;
 }
 
-/** The session ids in the connect responses that reached a client. */
-function sessionsOf(zoo: SimulatedServer, client: string): Set<bigint> {
-  const ids = zoo.transcript.entries.flatMap((entry) => {
-    const isConnectResponse = entry.kind === 'packet' && entry.packet.kind === 'connectResponse' && entry.to === client;
-    return isConnectResponse && entry.arrivedMs !== null
-      ? [(entry.packet.details.record as ConnectResponse).sessionId]
-      : [];
-  });
-  return new Set(ids);
-}
-
 describe('when connections break', () => {
-  test('no acknowledged write is lost, and each client keeps its session', async () => {
-    let breaks = 0;
-    let acknowledged = 0;
-    for (let seed = 1; seed <= 30; seed++) {
-      const run = await runServerFaults({
-        seed,
-        faultTypes: ['broken connections', 'partition'],
-        network: LOSSY_NETWORK,
-      });
-      acknowledged += run.acknowledged;
-      breaks += run.zoo.transcript.entries.filter(({ kind }) => kind === 'break').length;
-      for (const name of ['alice', 'bob', 'carol']) expect(sessionsOf(run.zoo, name).size).toBe(1);
-    }
-    expect(acknowledged).toBeGreaterThan(4000);
-    expect(breaks).toBeGreaterThan(300);
-  });
-
   test('the session and its ephemeral nodes survive', async () => {
     const zoo = await startOnLossyNetwork(1);
     const alice = await zoo.settle(zoo.connect('alice'));

@@ -6,32 +6,25 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { chromium } from 'playwright-core';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { runServerFaults, type ServerFaultRunOptions } from '#simulator/cluster/server/server-fault-run.js';
-import { FAULTY_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { createEnsemblePlan, type EnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { bundleScript } from '#testing/harness/bundle-script.node.js';
 import { describeWithPeers } from '#testing/harness/describe-servers.js';
 import { chromiumBinary, peers } from '#testing/peers/peers.node.js';
 
-const OPTIONS: ServerFaultRunOptions = {
-  seed: 7,
-  faultTypes: [
-    'power loss',
-    'killed process',
-    'fsync error',
-    'full disk',
-    'frozen server',
-    'broken connections',
-    'partition',
-  ],
-  rounds: 12,
-  writesPerClient: 100,
-  clients: ['alice', 'bob', 'carol', 'dave'],
-  config: { snapCount: 20, preAllocSizeBytes: 4096 },
-  network: FAULTY_NETWORK,
+const KINDS = ['crash', 'kill', 'fsync error', 'full disk', 'freeze'] as const;
+const script = KINDS.map((kind, index) => ({ kind, server: 1, atMs: 3000 * (index + 1), forMs: 1500 }));
+const PLAN: EnsemblePlan = {
+  ...createEnsemblePlan(7, { participants: 1, observers: 0, clients: 3, script }),
+  network: 'faulty',
+  files: 'many',
+  features: ['standalone', 'two disks', 'every kind of node', 'backups'],
 };
 
-const ENTRY = `import { runServerFaults } from '#simulator/cluster/server/server-fault-run.js';
-globalThis.transcript = runServerFaults(${JSON.stringify(OPTIONS)}).then(({ zoo }) => zoo.formatTranscript());`;
+const transcriptOf = async (plan: EnsemblePlan): Promise<string> => (await runEnsemblePlan(plan)).transcript.text();
+
+const ENTRY = `import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+globalThis.transcript = runEnsemblePlan(${JSON.stringify(PLAN)}).then(({ transcript }) => transcript.text());`;
 
 async function transcriptOfProcess(environment: Record<string, string>): Promise<string> {
   const program = `${await bundleScript(ENTRY, 'node')}\ntranscript.then((text) => process.stdout.write(text));`;
@@ -57,7 +50,7 @@ async function transcriptOfBrowser(): Promise<string> {
 let expected: string;
 
 beforeAll(async () => {
-  expected = (await runServerFaults(OPTIONS)).zoo.formatTranscript();
+  expected = await transcriptOf(PLAN);
 });
 
 /** Compares lines first, which gives a more useful diff. */
@@ -70,12 +63,12 @@ describe('the same seed gives the same transcript', () => {
   test('which includes clients, crashes, restarts and faults', () => {
     for (const fragment of ['crash:', 'restart', 'killed', 'disk fault', 'the connection breaks', 'refused', 'freezes'])
       expect(expected).toContain(fragment);
-    for (const name of OPTIONS.clients ?? []) expect(expected).toContain(`server -> ${name}`);
+    for (const name of ['client1', 'client2', 'client3']) expect(expected).toContain(`zoo1 -> ${name}`);
     expect(expected.split('\n').length).toBeGreaterThan(500);
   });
 
   test('in a second run', async () => {
-    expectSame((await runServerFaults(OPTIONS)).zoo.formatTranscript());
+    expectSame(await transcriptOf(PLAN));
   });
 
   test('in two other processes with different time zones and locales', async () => {
@@ -84,7 +77,7 @@ describe('the same seed gives the same transcript', () => {
   });
 
   test('and a different seed gives a different one', async () => {
-    expect((await runServerFaults({ ...OPTIONS, seed: 3 })).zoo.formatTranscript()).not.toBe(expected);
+    expect(await transcriptOf({ ...PLAN, seed: 3 })).not.toBe(expected);
   });
 });
 

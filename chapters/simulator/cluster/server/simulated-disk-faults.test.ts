@@ -2,7 +2,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { TxnLog } from '#32-storage/txn-log.js';
-import { runServerFaults, type ServerFault } from '#simulator/cluster/server/server-fault-run.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 
 const DATA_DIR = `/data/${VERSION_DIR}`;
@@ -106,27 +105,6 @@ describe('a disk that fails', () => {
     await writeUntilFailure(zoo, alice);
     vi.restoreAllMocks();
     expect(zoo.failure).toMatchObject({ code: 'ENOSPC' });
-  });
-
-  test.each<[ServerFault, ServerFault[]]>([
-    ['fsync error', []],
-    ['write error', []],
-    ['directory fsync error', []],
-    ['full disk', []],
-    // After a failed fsync, data that is readable may still not be durable.
-    ['fsync error', ['power loss']],
-    ['directory fsync error', ['power loss']],
-  ])('%s: no acknowledged write is lost (combined with: %s)', async (fault, others) => {
-    let failures = 0;
-    let acknowledged = 0;
-    for (let seed = 1; seed <= 20; seed++) {
-      const config = { snapCount: 10, preAllocSizeBytes: 4096 };
-      const run = await runServerFaults({ seed, faultTypes: [fault, ...others], config, rounds: 6 });
-      failures += run.failures;
-      acknowledged += run.acknowledged;
-    }
-    expect(acknowledged).toBeGreaterThan(2500);
-    expect(failures).toBeGreaterThan(8);
   });
 
   test.each([

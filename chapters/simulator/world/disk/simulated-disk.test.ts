@@ -292,7 +292,7 @@ describe('faults', () => {
     file.writeNow(Buffer.from('12345678'), 0);
     const overflow = (): void => file.writeNow(Buffer.from('xyz'), 8);
     expect(overflow).toThrow('cannot write /f: no space left on device (ENOSPC)');
-    expect(disk.readFile('/f').toString()).toBe('12345678');
+    expect(disk.readFile('/f').toString()).toBe('12345678xy');
     file.writeNow(Buffer.from('over'), 0);
     file.truncate(4);
     file.writeNow(Buffer.from('xyz'), 4);
@@ -428,4 +428,38 @@ describe('faults', () => {
       'sync null',
     ]);
   });
+});
+
+test('a second device has its own faults and its own space', async () => {
+  disk.makeDirectories('/log');
+  machine.stallDisk(1000, machine.disk.mount('/log'));
+  machine.disk.faults.limitBytes = 0;
+  await simulation.settle(disk.openAsync('/f', 'create'));
+  expect(simulation.nowMs).toBe(0);
+  const file = await simulation.settle(disk.openAsync('/log/f', 'create'));
+  expect(simulation.nowMs).toBe(1000);
+  file.writeNow(Buffer.from('fits'), 0);
+  expect(machine.disk.usedBytes).toBe(0);
+});
+
+test('a slow fsync of a directory does not cover the changes made after it began', async () => {
+  machine.disk.faults.maxMetadataMs = 50;
+  disk.open('/before', 'create').close();
+  const synced = disk.syncDirectoryAsync('/');
+  disk.open('/after', 'create').close();
+  await simulation.settle(synced);
+  expect(simulation.nowMs).toBeGreaterThan(0);
+  expect(machine.disk.namespace.list('/', 'durable')).toEqual(['before']);
+});
+
+test('a rotten byte survives a power loss, and a copy of the disk is independent', () => {
+  durableFile('/f', Buffer.from('aaaa'));
+  const copy = machine.disk.namespace.clone();
+  for (const [, file] of machine.disk.namespace.files) file.rottenPosition = 1;
+  disk.open('/f', 'write').writeNow(Buffer.from('b'), 3);
+  machine.crash('torn');
+  expect(String(machine.restart().disk.readFile('/f'))).toMatch(/^aca/);
+  machine.world.disk.open('/f', 'write').writeNow(Buffer.from('xyz'), 0);
+  machine.disk.namespace = copy;
+  expect(String(machine.world.disk.readFile('/f'))).toBe('aaaa');
 });
