@@ -105,7 +105,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     if (audit) database.onSessionClose = (id) => audit.logSessionClose(id, database.tree.ephemerals(id));
     this.state = { clock, tree, statCache: new StatCache(tree), watches, access, stats, inProcess, audit };
     const admit = (request: Request): void => this.submitRequestNow(request);
-    this.throttler = new RequestThrottler({ clock, stats, inProcess, admit }, config);
+    const abandonSession = (session: Session): void => this.chain.abandonSession?.(session);
+    this.throttler = new RequestThrottler({ clock, stats, inProcess, admit, abandonSession }, config);
     this.limits = new ClientLimits(world, config, this.state, this.throttler, () => cnxns.resumePaused());
     this.chain = dependencies.createChain(this);
     this.requests = new RequestFactory(serverId, this.state, this.chain, this.limits);

@@ -71,3 +71,18 @@ test('an overloaded server does not throttle SetWatches', async () => {
   expect(zoo.formatTranscript()).toMatch(/reply #\d+ setWatches ok/);
   expect(zoo.server?.stats.throttledOps).toBe(0);
 });
+
+test('a follower forgets the session of a handshake that its throttler has dropped', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1, server: { requestThrottleMaxRequests: 1 } });
+  await zoo.settle(zoo.startAll());
+  const writer = await zoo.settle(zoo.connect('writer', { to: 1 }));
+  for (const { machine } of zoo.members) machine.stallDisk(2000);
+  const write = writer.setData('/', '');
+  zoo.connect('leaver', { to: 1 }).catch(() => {});
+  await zoo.simulation.runFor(200);
+  zoo.simulation.machine('leaver').kill();
+  await zoo.settle(write);
+  const { chain, stats } = zoo.member(1).server ?? expect.unreachable();
+  expect(stats.staleRequestsDropped).toBe(1);
+  expect([...Reflect.get(chain, 'knownSessions').keys()]).toEqual([writer.sessionId]);
+});

@@ -33,6 +33,8 @@ export interface RequestChain {
 
   /** Allocates a new session. The caller then submits the createSession request. */
   newSession(timeoutMs: number): Session;
+  /** Forgets a new session whose createSession was never submitted. Default: it expires like any other. */
+  abandonSession?(session: Session): void;
   /** Upgrades a local session to a global one. */
   upgradeSession?(session: Session): void;
   /**

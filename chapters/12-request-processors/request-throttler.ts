@@ -41,6 +41,8 @@ export interface ThrottlerDependencies {
   readonly inProcess: RequestsInProcess;
   /** Passes an admitted request to the request processors. */
   admit(request: Request): void;
+  /** Called when a stale handshake is dropped, so that its session never opens. */
+  abandonSession?(session: Request['session']): void;
 }
 
 export class RequestThrottler {
@@ -104,6 +106,7 @@ export class RequestThrottler {
       inProcess.onDropped(request);
       stats.staleRequestsDropped++;
       this.invalid.add(requester);
+      if (request.operation.session === 'begins') this.dependencies.abandonSession?.(request.session);
       requester.close();
       return true;
     }

@@ -91,6 +91,10 @@ export class LearnerRequestChain implements RequestChain {
     return session;
   }
 
+  abandonSession({ id }: Session): void {
+    this.knownSessions.delete(id);
+  }
+
   /** With the option of local sessions, replicates one that only this server knows, before its first ephemeral node. */
   upgradeSession(session: Session): void {
     const { world, id } = this.member;

@@ -54,6 +54,43 @@ test('a backup that is requested during a restore does not bring the replaced da
   expect(String(member.database?.tree.get('/a')?.data)).toBe('good');
 });
 
+test('a backup with a TTL node is refused if TTL nodes are disabled', async () => {
+  const zoo = new SimulatedEnsemble({
+    seed: 1,
+    participants: 1,
+    isStandalone: true,
+    server: { extendedTypesEnabled: true },
+  });
+  const member = zoo.member(1);
+  await zoo.settle(member.start());
+  const client = await zoo.settle(zoo.connect('client'));
+  await zoo.settle(client.create('/lease', '', { mode: CreateMode.persistentWithTtl, ttlMs: 60_000 }));
+  await zoo.settle(member.database?.snapshotter.takePointInTime() ?? expect.unreachable());
+  await zoo.settle(client.delete('/lease'));
+  await zoo.settle(member.stop());
+  Object.assign(zoo.configuration.server, { extendedTypesEnabled: false });
+  await zoo.settle(member.start());
+  const restored = member.process?.restore({ name: 'snapshot.2', zxid: zxid(0n), compression: 'none' });
+  await expect(zoo.settle(restored ?? expect.unreachable())).rejects.toThrow('set extendedTypesEnabled=true');
+  expect(await zoo.settle(client.exists('/lease'))).toBeNull();
+});
+
+// The leader's disk hangs for longer than initLimit while it writes the backup, and then fails the fsync after the
+// rename. If the server went on with its old data, its next start would install the backup over later writes.
+test('a server stops if a restore fails after its leadership has ended', async () => {
+  const { zoo, simulation } = await startEnsemble({});
+  const leader = zoo.leader as SimulatedMember;
+  const { machine } = leader;
+  const path = await zoo.settle(leader.database?.snapshotter.takePointInTime() ?? expect.unreachable());
+  watchFor(simulation, machine.name, 'create', '/unfinished.snapshot', () => machine.stallDisk(25_000));
+  watchFor(simulation, machine.name, 'rename', '/replacement.', () =>
+    Object.assign(machine.disk.faults, { failDirectorySyncs: 1 }),
+  );
+  leader.peer?.restore({ name: path.split('/').at(-1) as string, zxid: zxid(0n), compression: 'none' }).catch(() => {});
+  await simulation.runFor(60_000);
+  expect(leader.failure).toMatchObject({ code: 'EIO' });
+});
+
 // The follower is killed before the name of the leader's snapshot is durable. It restarts, sets its logs aside, and
 // loses power.
 test('a second crash during the installation of a snapshot loses nothing', async () => {
@@ -66,7 +103,7 @@ test('a second crash during the installation of a snapshot loses nothing', async
   await zoo.settle(client.create('/x'));
   await simulation.runFor(100);
   follower.kill();
-  for (let i = 0; i < 5; i++) await zoo.settle(client.setData('/x', BALLAST));
+  await zoo.settle(Promise.all(Array.from({ length: 600 }, () => client.setData('/x', ''))));
   const isKilled = watchFor(simulation, name, 'rename', '/replacement.', () => follower.kill());
   await zoo.settle(follower.start());
   await simulation.runUntil(isKilled);
@@ -126,20 +163,27 @@ describe('the files of a server whose snapshot was ahead of its log', () => {
   });
 });
 
-// The snapshot has written /service, and the session closes before the snapshot reaches /service/node.
-test('replay of a closeSession without a list of paths updates the parents in a fuzzy snapshot', async () => {
-  const zoo = new SimulatedServer({ seed: 1, config: { snapCount: 20, closeSessionTxnEnabled: false } });
-  await zoo.settle(zoo.start());
-  const owner = await zoo.settle(zoo.connect('owner'));
-  await zoo.settle(Promise.all([owner.create('/service'), owner.create('/ballast', BALLAST)]));
-  await zoo.settle(owner.create('/service/node', '', { mode: CreateMode.ephemeral }));
-  const isBegun = watchFor(zoo.simulation, 'server', 'create', '/unfinished.snapshot');
-  zoo.machine.disk.faults.writeMs = [100, 100];
-  while (!isBegun()) await zoo.settle(owner.setData('/', ''));
-  await zoo.settle(owner.close());
-  await zoo.simulation.runFor(2000);
-  const before = zoo.nodes();
-  await zoo.settle(zoo.restart());
-  expect(zoo.nodes()).toEqual(before);
-  expect(zoo.server?.database.divergence.mismatches).toBe(0);
-});
+// The session closes after the snapshot has begun, and before it reaches /service/node.
+test.each(['has been written', 'is written as it was before a new ACL'])(
+  'replay of a closeSession without a list of paths updates a parent that %s',
+  async (parent) => {
+    const zoo = new SimulatedServer({ seed: 1, config: { snapCount: 20, closeSessionTxnEnabled: false } });
+    await zoo.settle(zoo.start());
+    const owner = await zoo.settle(zoo.connect('owner'));
+    const isWrittenFirst = parent === 'has been written';
+    if (isWrittenFirst) await zoo.settle(owner.create('/service'));
+    await zoo.settle(Promise.all([owner.create('/ballast', BALLAST), owner.ensurePath('/service')]));
+    await zoo.settle(owner.create('/service/node', '', { mode: CreateMode.ephemeral }));
+    const isBegun = watchFor(zoo.simulation, 'server', 'create', '/unfinished.snapshot');
+    zoo.machine.disk.faults.writeMs = [100, 100];
+    while (!isBegun()) await zoo.settle(owner.setData('/', ''));
+    if (!isWrittenFirst)
+      await zoo.settle(owner.setACL('/service', [{ perms: 1, id: { scheme: 'ip', id: '10.0.0.1' } }]));
+    await zoo.settle(owner.close());
+    await zoo.simulation.runFor(2000);
+    const before = zoo.nodes();
+    await zoo.settle(zoo.restart());
+    expect(zoo.nodes()).toEqual(before);
+    expect(zoo.server?.database.divergence.mismatches).toBe(0);
+  },
+);

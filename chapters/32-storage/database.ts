@@ -223,11 +223,13 @@ export class Database {
    * @throws {DiskError} (as a rejection)
    */
   async truncateTo(last: Zxid): Promise<boolean> {
-    return this.whileIdle(() => {
+    return this.whileIdle(async () => {
       const earlier = recoverUpTo(this.disk, this.log, this.settings, last);
       // A fuzzy snapshot that was finished after `last` may hold effects of the transactions being discarded.
       if (earlier?.tree.lastProcessedZxid !== last || !earlier.isComplete) return false;
-      this.withLogClosed(() => truncateLog(this.disk, this.log, this.settings, last, maxStoredBytes(this.settings)));
+      await this.txnLog.closeFor(() =>
+        truncateLog(this.disk, this.log, this.settings, last, maxStoredBytes(this.settings)),
+      );
       this.installData(earlier);
       this.snapshotter.last = earlier.snapshot;
       return true;
@@ -241,11 +243,13 @@ export class Database {
    */
   async replaceWith(data: TreeAndSessions): Promise<void> {
     return this.whileIdle(async () => {
-      // The old files are set aside, and kept longer if the old tree has changes that the new one lacks.
-      beginReplacement(this.disk, this.log, this.settings, await compareHistories(this.tree, data.tree, this.clock));
-      // Once this file is durable, the replacement is decided: after a crash, the next startup finishes it.
-      await this.snapshotter.write(data, { prefix: REPLACEMENT_PREFIX });
-      this.withLogClosed(() => finishReplacement(this.disk, this.log, this.settings));
+      await this.txnLog.closeFor(async () => {
+        // The old files are set aside, and kept longer if the old tree has changes that the new one lacks.
+        beginReplacement(this.disk, this.log, this.settings, await compareHistories(this.tree, data.tree, this.clock));
+        // Once this file is durable, the replacement is decided: after a crash, the next startup finishes it.
+        await this.snapshotter.write(data, { prefix: REPLACEMENT_PREFIX });
+        finishReplacement(this.disk, this.log, this.settings);
+      });
       this.installData({ ...this.data, ...data });
     });
   }
@@ -254,19 +258,8 @@ export class Database {
    * Runs a task once the snapshot and the fsync in progress have ended, and keeps backups waiting. A snapshot must not
    * hold data that is uncommitted or being replaced, and a file cannot be closed during its fsync.
    */
-  private whileIdle<T>(task: () => T | Promise<T>): Promise<T> {
+  private whileIdle<T>(task: () => Promise<T>): Promise<T> {
     return this.snapshotter.whileIdle(() => this.lastFsync.then(task, task));
-  }
-
-  /** After a failure only a restart can repair the files, so later commits report the same error, which stops the server. */
-  private withLogClosed(changeFiles: () => void): void {
-    this.txnLog.close();
-    try {
-      changeFiles();
-    } catch (error) {
-      this.txnLog.close(error);
-      throw error;
-    }
   }
 
   private installData(data: Database['data']): void {

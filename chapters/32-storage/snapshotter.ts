@@ -39,7 +39,7 @@ interface SnapshotSource {
   data(): TreeAndSessions;
   txnLog(): Pick<TxnLog, 'roll' | 'sizeBytes'>;
   /** Resolves once the log holds every transaction that the tree has. */
-  syncLog(): Promise<void>;
+  readonly syncLog: () => Promise<void>;
 }
 
 type Dependencies = Pick<World, 'clock' | 'disk' | 'log' | 'random'>;
@@ -202,7 +202,13 @@ export class Snapshotter {
     while (barrier?.pending) await barrier.pending;
     const startMs = clock.monotonicMs();
     const { lastProcessedZxid } = tree;
-    const settings = { lastZxid, compression, beforeRename: () => this.source.syncLog(), ...options };
+    // A snapshot with a prefix replaces the log, and any other builds on it.
+    const settings = {
+      lastZxid,
+      compression,
+      ...options,
+      ...(!options.prefix && { beforeRename: this.source.syncLog }),
+    };
     const path = await takeSnapshot(disk, this.source.directories.snapshotDirectory, tree, sessionTimeoutsMs, settings);
     this.last = { name: formatSnapshotName(lastProcessedZxid, compression), zxid: lastProcessedZxid, compression };
     this.needsManyLogs = false;

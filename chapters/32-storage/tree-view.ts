@@ -81,11 +81,13 @@ export abstract class TreeView implements NodeObserver {
  * A node that is given an ACL missing from the table is shown as it was just before. Its new ACL cannot be written, and
  * any substitute could expose data to clients that were never allowed to read it.
  *
- * Zoowalk only: an ephemeral node is shown even after a closeSession without a list of paths has deleted it, if its
- * parent has been shown. Replay finds such nodes only in the tree, and would otherwise leave the parent's pzxid behind.
+ * Zoowalk only: an ephemeral node is shown even after a closeSession without a list of paths has deleted it, right
+ * after its parent. Replay finds such nodes only in the tree, and would otherwise leave the parent's pzxid behind.
  */
 export class FuzzyView extends TreeView {
+  /** The deleted nodes whose parents have been shown, and by parent, those that still wait for theirs. */
   private readonly deletedNodes: DataNode[] = [];
+  private readonly deletedChildren = new Map<DataNode, DataNode[]>();
 
   beforeChange(): void {}
 
@@ -95,13 +97,18 @@ export class FuzzyView extends TreeView {
 
   beforeUnlistedDelete(node: DataNode, parent: DataNode): void {
     const { walk } = this;
-    if (walk.isNew(node) || walk.hasVisited(node) || !walk.hasVisited(parent)) return;
+    if (walk.isNew(node) || walk.hasVisited(node)) return;
     this.preserve(node);
-    this.deletedNodes.push(node);
+    if (!walk.hasVisited(parent) && !this.deletedChildren.has(parent)) this.deletedChildren.set(parent, []);
+    (this.deletedChildren.get(parent) ?? this.deletedNodes).push(node);
   }
 
   protected nextNode(): DataNode | undefined {
-    return this.deletedNodes.pop() ?? this.walk.next();
+    const node = this.deletedNodes.pop() ?? this.walk.next();
+    if (node === undefined || this.deletedChildren.size === 0) return node;
+    for (const child of this.deletedChildren.get(node) ?? []) this.deletedNodes.push(child);
+    this.deletedChildren.delete(node);
+    return node;
   }
 }
 

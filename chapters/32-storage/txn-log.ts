@@ -141,10 +141,25 @@ export class TxnLog {
     }
   }
 
-  /** Discards the pending entries and makes every later commit fail, with `cause` if there is one. */
-  close(cause?: unknown): void {
-    this.failure = cause ?? this.failure ?? new Error('the transaction log is closed');
+  /** Discards the pending entries and makes every later commit fail. */
+  close(): void {
+    this.failure ??= new Error('the transaction log is closed');
     this.closeFile();
+  }
+
+  /**
+   * Closes the log, so that a task can change the data files. If it fails, only a restart can repair them, so later
+   * commits and tasks report the same error, which stops the server.
+   */
+  async closeFor(changeFiles: () => void | Promise<void>): Promise<void> {
+    if (this.failure) throw this.failure;
+    this.close();
+    try {
+      await changeFiles();
+    } catch (error) {
+      this.failure = error;
+      throw error;
+    }
   }
 
   private recordFailure(error: unknown): unknown {

@@ -17,21 +17,46 @@ const STRYKER_STATE =
 /** A run takes about a second, so this one is in an endless loop. */
 const TRIAL_TIMEOUT_MS = 30_000;
 
-const { sample, seeds, runs, only } = new Command('npm run sim:mutants --')
+/** The files in which the order of steps decides what survives a crash, and what a session may still do. */
+const STORAGE_FILES = [
+  '07-standalone-startup/standalone-server.ts',
+  '11-session-buckets/session-tracker.ts',
+  '12-request-processors/operations/delete-container.ts',
+  '12-request-processors/operations/session.ts',
+  '12-request-processors/prep-request-processor.ts',
+  '12-request-processors/primary-chain.ts',
+  '12-request-processors/request-throttler.ts',
+  '12-request-processors/sessions/expired-sessions.ts',
+  '12-request-processors/sessions/local-sessions.ts',
+  '12-request-processors/sync-request-processor.ts',
+  '27-log-purging/purge.ts',
+  '32-storage/database.ts',
+  '32-storage/recovery.ts',
+  '32-storage/snapshot-task.ts',
+  '32-storage/snapshotter.ts',
+  '32-storage/tree-view.ts',
+  '32-storage/truncate-log.ts',
+  '32-storage/txn-log.ts',
+  '32-storage/startup/make-durable.ts',
+];
+
+const { sample, seeds, runs, only, storage } = new Command('npm run sim:mutants --')
   .description(
     "Mutates the replication files of ARCHITECTURE.md's reading list, and lists the mutants that no seed exposes.",
   )
+  .option('--storage', 'mutate the files of storage and sessions instead')
   .option('--sample <number>', 'how many mutants to draw', parseCount, 200)
   .option('--seeds <number>', 'use the seeds from 1 to this one', parseCount, 300)
   .option('--runs <number>', 'try a mutant with at most this many of the seeds that reach it', parseCount, 40)
   .option('--only <ids...>', 'try only these mutants of the sample, by their numbers in the report')
   .parse()
-  .opts<{ sample: number; seeds: number; runs: number; only?: string[] }>();
+  .opts<{ sample: number; seeds: number; runs: number; only?: string[]; storage?: true }>();
 
 const rows = readFileSync('ARCHITECTURE.md', 'utf8').matchAll(
   /^\| \d+ \| (?:Broadcast|Election|Recovery|The roles) \|.*?\((.+?)\)/gm,
 );
-const sources = new Map([...rows].map(([, path = '']) => [resolve(path), readFileSync(path, 'utf8')]));
+const paths = storage ? STORAGE_FILES.map((file) => `chapters/${file}`) : [...rows].map(([, path = '']) => path);
+const sources = new Map(paths.map((path) => [resolve(path), readFileSync(path, 'utf8')]));
 const { files, mutants } = await instrument([...sources].map(([name, content]) => ({ name, content, mutate: true })));
 await build({
   input: resolve('scripts', 'sim-mutants', 'worker.node.ts'),

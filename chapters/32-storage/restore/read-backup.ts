@@ -1,10 +1,12 @@
 /** Reads an uploaded snapshot as a complete state, which no log follows. */
 import type { World } from '#00-introduction/world.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
+import { looksLikeTtl } from '#01-data-model/ephemeral-owner.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { DataFiles, type LoadedSnapshot } from '#32-storage/data-files.js';
 import type { Database } from '#32-storage/database.js';
+import { UploadError } from '#32-storage/restore/save-upload.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
@@ -13,6 +15,7 @@ import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
  * log, because a server rejects clients that have seen a higher zxid than its own.
  * @param file a file of any name in the snapshot directory
  * @throws {RecoveryError} (as a rejection) if the snapshot is corrupt
+ * @throws {UploadError} (as a rejection) if this server could not serve it
  */
 export async function readBackup(
   { disk, log }: Pick<World, 'disk' | 'log'>,
@@ -21,6 +24,9 @@ export async function readBackup(
 ): Promise<TreeAndSessions> {
   const data = await new DataFiles(disk, log, database.settings).loadAsync(file);
   const { digest, tree } = data;
+  // With this setting off, a TTL node looks like an ephemeral node whose session is gone, and no primary would start.
+  if ([...tree.ephemeralOwners()].some((id) => looksLikeTtl(id) && !data.sessionTimeoutsMs.has(id)))
+    throw new UploadError('The snapshot contains TTL nodes, so set extendedTypesEnabled=true on every server first');
   if (digest?.version === DIGEST_VERSION && digest.zxid !== NO_ZXID && tree.digest?.value !== digest.digest) {
     log.warn(
       `${file.name} is a fuzzy snapshot, taken during writes: without its transaction log, the restored state may be inconsistent`,

@@ -75,7 +75,6 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
       readOnlyModeEnabled: has('read-only mode'),
       adminRateLimiterIntervalMs: 0,
       ...(plan.files === 'many' && MANY_FILES),
-      ...(has('large snapshots') && LARGE_SNAPSHOTS.server),
       ...(has('heavy load') && { ...HEAVY_LOAD.server, requestThrottleDropStale: random.withProbability(1 / 2) }),
       ...Object.assign({}, ...plan.features.map((feature) => SERVER_SETTINGS[feature])),
     },
@@ -89,8 +88,10 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
   };
 }
 
-/** Gives the servers' machines their disks and clocks. */
-export function setUpMachines({ members }: SimulatedEnsemble, { seed, features }: EnsemblePlan): void {
+/** Gives the servers' machines their disks and clocks, and the settings that no zoo.cfg allows. */
+export function setUpMachines({ members, configuration }: SimulatedEnsemble, { seed, features }: EnsemblePlan): void {
+  // As an option, `commitLogCount` would be raised to its minimum.
+  if (features.includes('large snapshots')) Object.assign(configuration.server, LARGE_SNAPSHOTS.server);
   const random = new SeededRandom(seed).fork('machines');
   for (const { machine } of members) {
     if (features.includes('two disks')) machine.disk.mount(LOG_DIRECTORY);
