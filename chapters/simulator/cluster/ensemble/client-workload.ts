@@ -12,7 +12,7 @@ import {
   type SimulatedEnsemble,
   type ZooKeeper,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { sendTreeRequest, TWINS } from '#simulator/cluster/ensemble/tree-requests.js';
+import { createTreeRequests, TWINS } from '#simulator/cluster/ensemble/tree-requests.js';
 
 const REGISTERS = ['/one', '/two', '/three'];
 const BALLAST = '/ballast';
@@ -29,8 +29,10 @@ export interface ClientProfile {
   readonly canBeReadOnly: boolean;
   /** It sometimes closes its session right behind a burst of requests, and opens another. */
   readonly closesSessions: boolean;
-  /** Half of its requests come from `sendTreeRequest`. */
+  /** It works faster, and most of its requests come from `createTreeRequests`. */
   readonly reshapesTree: boolean;
+  /** It watches a znode that changes only at the end of the run, so every reconnection has a watch to restore. */
+  readonly keepsWatch: boolean;
 }
 
 const DEFAULT_PROFILE: ClientProfile = {
@@ -43,6 +45,7 @@ const DEFAULT_PROFILE: ClientProfile = {
   canBeReadOnly: false,
   closesSessions: false,
   reshapesTree: false,
+  keepsWatch: false,
 };
 
 export class ClientWorkload {
@@ -50,6 +53,7 @@ export class ClientWorkload {
   private readonly zoo: SimulatedEnsemble;
   private readonly random: Random;
   private readonly profile: ClientProfile;
+  private readonly sendTreeRequest: ReturnType<typeof createTreeRequests> | null;
   private readonly done = deferred();
   private zooKeeper: ZooKeeper | null = null;
   private isStopped = false;
@@ -60,6 +64,9 @@ export class ClientWorkload {
     this.name = name;
     this.profile = { ...DEFAULT_PROFILE, ...profile };
     this.random = zoo.simulation.random.fork(name);
+    const { reshapesTree, isWriter } = this.profile;
+    this.sendTreeRequest =
+      reshapesTree && isWriter ? createTreeRequests(zoo.simulation.random.fork(`${name} tree`)) : null;
   }
 
   stop(): void {
@@ -100,6 +107,8 @@ export class ClientWorkload {
     if (this.profile.reshapesTree) await ignoreClientErrors(zooKeeper.create(TWINS[0]));
     if (this.profile.ballastBytes > 0) await ignoreClientErrors(this.createBallast(zooKeeper));
     if (this.profile.reshapesTree) await ignoreClientErrors(zooKeeper.create(TWINS[1]));
+    const watched = `/watched-by-${this.name}`;
+    if (this.profile.keepsWatch) await ignoreClientErrors(this.watch(zooKeeper, watched));
     while (!this.isStopped) {
       const replies = Array.from({ length: 1 + this.random.integer(this.profile.maxConcurrentRequests) }, () =>
         this.sendRandomRequest(zooKeeper),
@@ -108,11 +117,20 @@ export class ClientWorkload {
       await Promise.all(replies.map(ignoreClientErrors));
       if (isSessionEnded(zooKeeper)) return false;
       await new Promise<void>((resolve) => {
-        this.zoo.simulation.schedule(this.random.integer(MAX_PAUSE_MS), resolve);
+        this.zoo.simulation.schedule(
+          this.random.integer(this.sendTreeRequest ? MAX_PAUSE_MS / 4 : MAX_PAUSE_MS),
+          resolve,
+        );
       });
     }
+    if (this.profile.keepsWatch) await ignoreClientErrors(zooKeeper.setData(watched, this.nextValue()));
     const reads = REGISTERS.map((register) => zooKeeper.getData(register));
     return (await ignoreClientErrors(Promise.all([zooKeeper.sync(), ...reads]))) !== null;
+  }
+
+  private async watch(zooKeeper: ZooKeeper, path: string): Promise<void> {
+    if (!(await zooKeeper.exists(path))) await zooKeeper.create(path);
+    await zooKeeper.getData(path, { watch: () => {} });
   }
 
   private async createBallast(zooKeeper: ZooKeeper): Promise<void> {
@@ -125,8 +143,7 @@ export class ClientWorkload {
   }
 
   private async sendRandomRequest(zooKeeper: ZooKeeper): Promise<unknown> {
-    if (this.profile.reshapesTree && this.profile.isWriter && this.random.integer(2) === 0)
-      return sendTreeRequest(zooKeeper, this.random, this.nextValue());
+    if (this.sendTreeRequest && this.random.integer(4) > 0) return this.sendTreeRequest(zooKeeper, this.nextValue());
     const register = REGISTERS[this.random.integer(REGISTERS.length)] as string;
     switch (this.random.integer(this.profile.isWriter ? 8 : 3)) {
       case 0:

@@ -208,6 +208,7 @@ export class EnsembleFaultInjector {
       simulation.schedule(fault.forMs, () => network.heal(client));
     } else if (fault.kind === 'partition until an expiry') {
       network.isolate(client);
+      simulation.machine(client).freeze(MAX_FAULT_MS);
       this.expiryWaiters.push(() => simulation.schedule(fault.forMs, () => network.heal(client)));
       simulation.schedule(MAX_FAULT_MS, () => network.heal(client));
     } else if (fault.kind === 'slow client') {

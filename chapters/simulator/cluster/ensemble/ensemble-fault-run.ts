@@ -170,7 +170,7 @@ export class EnsembleFaultRun {
   private record(event: ZabEvent): void {
     this.events.push(Object.assign(event, { atMs: this.zoo.simulation.nowMs }));
     this.checker.onEvent(event);
-    this.faults.onOccurrence(occurrenceInZab(event, this.zoo.member(event.server).peer));
+    this.faults.onOccurrence(occurrenceInZab(event, this.zoo.member(event.server).peer, this.checker.history));
   }
 
   /** Passes each leader that starts to broadcast to the state checker, and may bring it close to its limits. */

@@ -42,7 +42,7 @@ export type DataFault = { readonly atMs: number; readonly forMs: number } & (
   /** The other servers lose their connections to the leader, which notices only after `syncLimit`. */
   | { readonly kind: 'deserted leader' }
   | { readonly kind: 'client partition' | 'slow client'; readonly client: number }
-  /** A partition that ends this long after a session has expired, so that what the client has sent arrives then. */
+  /** The client pauses, and its partition ends this long after an expiry, so that what the client has sent arrives then. */
   | { readonly kind: 'partition until an expiry'; readonly client: number }
   /** The process restarts, and resumes its session. */
   | { readonly kind: 'client crash'; readonly client: number }
@@ -177,7 +177,7 @@ function formatEffect(fault: EnsembleFault): string {
     case 'client partition':
       return `client ${fault.client} is partitioned from all servers ${duration}`;
     case 'partition until an expiry':
-      return `client ${fault.client} is partitioned until at most ${fault.forMs} ms after a session expires`;
+      return `client ${fault.client} pauses, and is partitioned until at most ${fault.forMs} ms after a session expires`;
     case 'slow client':
       return `the links of client ${fault.client} are slow ${duration}`;
     case 'client crash':

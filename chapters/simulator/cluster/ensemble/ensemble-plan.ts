@@ -41,6 +41,7 @@ export const FEATURES = [
   'large values',
   'unlisted closes',
   'throttled requests',
+  'lasting watches',
   'backups',
   'restores',
   'purges',

@@ -40,7 +40,7 @@ const SERVER_SETTINGS: Partial<Record<Feature, Partial<ServerConfig>>> = {
   // The pause between two deletions lets a client change a node that the scan has chosen.
   'every kind of node': { extendedTypesEnabled: true, containerCheckIntervalMs: 200, containerMaxPerMinute: 200 },
   'unlisted closes': { closeSessionTxnEnabled: false },
-  'throttled requests': { requestThrottleMaxRequests: 2, throttledOpWaitTimeMs: 20 },
+  'throttled requests': { requestThrottleMaxRequests: 1, throttledOpWaitTimeMs: 2 },
   purges: { purgeIntervalMs: 700 },
   'compressed snapshots': { snapshotCompression: 'snappy' },
   'delayed flushes': { flushDelayMs: 30, maxBatchSize: 3 },
@@ -115,7 +115,8 @@ export function clientProfileOf({ features }: EnsemblePlan, index: number): Part
   return {
     isWriter: index !== 1,
     canBeReadOnly: features.includes('read-only mode'),
-    closesSessions: features.includes('closing sessions'),
+    closesSessions: features.includes('closing sessions') || features.includes('unlisted closes'),
+    keepsWatch: features.includes('lasting watches') || features.includes('throttled requests'),
     reshapesTree: features.includes('every kind of node'),
     ...(features.includes('large values') && { valueBytes: LARGE_VALUE_BYTES }),
     // Below `syncLimit`, so that a deposed leader expires sessions before it notices that it has no quorum.

@@ -2,12 +2,12 @@
  * The steps of the protocol that can trigger a fault. Some windows last a millisecond, so a fault at a random time would
  * almost never hit them.
  */
-import type { Buffer } from 'node:buffer';
 import type { ConnectRequest, RequestHeader } from '#05-jute/records/proto.js';
 import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, isReconfigTxn } from '#06-network-protocol/txn.js';
+import { isReconfigTxn, type Transaction } from '#06-network-protocol/txn.js';
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
+import type { CommittedHistory } from '#29-zab/simulation/committed-history.js';
 import type { ZabEvent } from '#29-zab/simulation/zab-event.js';
 import { INCOMPLETE_MARKER } from '#32-storage/discarded/discarded-history.js';
 import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';
@@ -82,11 +82,14 @@ export function occurrenceOnDisk(event: SimulationEvent): Occurrence | null {
 }
 
 /** @param peer the event's server */
-export function occurrenceInZab(event: ZabEvent, peer: QuorumPeer | null): Occurrence | null {
+export function occurrenceInZab(
+  event: ZabEvent,
+  peer: QuorumPeer | null,
+  history: CommittedHistory,
+): Occurrence | null {
   const at = (step: ProtocolEvent): Occurrence => ({ event: step, server: Number(event.server) });
   switch (event.kind) {
     case 'proposes':
-      if (isExpiry(event.txn.bytes)) return at('a session expires');
       if (!isReconfigTxn(event.txn.bytes)) return at('a leader proposes');
       return at(
         peer && isAddingVoter(peer) ? 'a leader proposes a reconfig that adds a voter' : 'a leader proposes a reconfig',
@@ -101,16 +104,17 @@ export function occurrenceInZab(event: ZabEvent, peer: QuorumPeer | null): Occur
     case 'follows':
       return at('a server starts serving');
     case 'delivers':
+      return (peer?.state ?? 'leading') === 'leading' && isExpiry(history.at(event.zxid))
+        ? at('a session expires')
+        : null;
     case 'restores':
       return null;
   }
 }
 
 /** No client has requested a close with the cxid 0. */
-function isExpiry(txnBytes: Buffer): boolean {
-  const { type, cxid } = decodeTransaction(txnBytes).header;
-  return type === OpCode.closeSession && cxid === 0;
-}
+const isExpiry = (txn: Transaction | null): boolean =>
+  txn?.header.type === OpCode.closeSession && txn.header.cxid === 0;
 
 const isAddingVoter = ({ membership: { committed, latest } }: QuorumPeer): boolean =>
   [...latest.votingMembers.keys()].some((id) => !committed.votingMembers.has(id));

@@ -1,13 +1,13 @@
 /**
  * Runs recovery on a copy of one server's disk, between any two of its disk steps, and after every real restart. The
- * copy has lost power, so each check tries a crash that the run itself does not need to survive.
+ * copy loses power, at once or during a first recovery, so each check tries crashes that the run need not survive.
  *
  * - `recovery-gives-a-real-tree`: the server has had exactly these nodes, stats, ACLs, sessions and this digest.
  * - `recovery-keeps-acknowledged-writes`.
  * - `only-a-damaged-disk-prevents-recovery`: one with a rotten byte, or a torn write that looks like one.
  */
 import { DataTree } from '#01-data-model/data-tree.js';
-import { hex, type Zxid } from '#06-network-protocol/ids.js';
+import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction } from '#06-network-protocol/txn.js';
 import { maxElementBytes } from '#07-standalone-startup/config/server-config.js';
 import { TxnLogError } from '#20-data-files/txn-log-error.js';
@@ -16,6 +16,7 @@ import type { ReportViolation } from '#29-zab/simulation/zab-checker.js';
 import { type ResolvedSettings, resolveSettings } from '#32-storage/database/database-settings.js';
 import { recoverData } from '#32-storage/database/recover-data.js';
 import type { Database } from '#32-storage/database.js';
+import type { RecoveryResult } from '#32-storage/recovery.js';
 import { ensureDirectory, prepareDirectories } from '#32-storage/startup/data-directories.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
@@ -26,8 +27,9 @@ import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { DiskEvent } from '#simulator/world/simulation-event.js';
 
-/** How often a step is followed by a check. Most steps are appends to the log, which are all alike. */
-const CHECK_PROBABILITY = { append: 1 / 100, snapshot: 1 / 20, other: 1 / 4 };
+/** How often a step is followed by a check. Appends to the log are all alike, and a new snapshot, a restart, a TRUNC or a SNAP is rare. */
+const CHECK_PROBABILITY = { append: 1 / 100, usual: 1 / 20, rare: 1 / 3 };
+const MAX_RECOVERY_STEPS = 16;
 
 export class RecoveryChecker {
   /** The number of copies that were recovered. */
@@ -35,7 +37,8 @@ export class RecoveryChecker {
   private readonly member: SimulatedMember;
   private readonly settings: ResolvedSettings;
   private readonly fail: ReportViolation;
-  /** In a simulation of its own, so that a check does not change the run. */
+  /** Separate from the run's, so that a check does not change the run. */
+  private readonly simulation: Simulation;
   private readonly scratch: SimulatedMachine;
   /** What recovery may give: the current history and, while a snapshot replaces it, the next one. */
   private histories!: [ExpectedData, ...ExpectedData[]];
@@ -47,7 +50,8 @@ export class RecoveryChecker {
     this.member = member;
     this.settings = resolveSettings({ ...server, maxElementBytes: maxElementBytes(server) });
     this.fail = fail;
-    this.scratch = new Simulation({ seed }).machine(member.machine.name);
+    this.simulation = new Simulation({ seed });
+    this.scratch = this.simulation.machine(member.machine.name);
     this.onEmptyDisk();
   }
 
@@ -57,10 +61,11 @@ export class RecoveryChecker {
 
   onDiskStep({ kind, path }: DiskEvent): void {
     const isAppend = (kind === 'write' || kind === 'sync') && path.includes('/log.');
-    const isUsual = this.member.isStarted && this.histories.length === 1 && this.truncationZxid === null;
-    if (this.scratch.world.random.integer(1 / CHECK_PROBABILITY[isAppend ? 'append' : isUsual ? 'snapshot' : 'other']))
-      return;
-    this.recoverCopy();
+    const isNewSnapshot = kind === 'sync' && path === this.settings.snapshotDirectory;
+    const isRestart = !this.member.isStarted && this.histories[0].acknowledgedZxid > NO_ZXID;
+    const isUsual = !isNewSnapshot && !isRestart && this.histories.length === 1 && this.truncationZxid === null;
+    const probability = CHECK_PROBABILITY[isAppend ? 'append' : isUsual ? 'usual' : 'rare'];
+    if (this.scratch.disk.random.withProbability(probability)) this.recoverCopy();
   }
 
   /** A process has recovered its data, on which it may rely from now on. */
@@ -73,21 +78,47 @@ export class RecoveryChecker {
   }
 
   private recoverCopy(): void {
-    const { disk, world } = this.scratch;
-    const { settings } = this;
+    const { scratch, member } = this;
     this.count++;
-    disk.namespace = this.member.machine.disk.namespace.clone();
-    disk.losePower();
-    const isRotten = disk.rottenFiles.length > 0;
+    scratch.disk.namespace = member.machine.disk.namespace.clone();
+    const isRotten = scratch.disk.rottenFiles.length > 0;
+    const isKilledFirst = scratch.disk.random.withProbability(1 / 2);
+    const when = isKilledFirst ? 'a kill now and a power loss during its recovery' : 'a power loss now';
     try {
-      for (const directory of [settings.snapshotDirectory, settings.logDirectory])
-        ensureDirectory(world.disk, directory, true);
-      prepareDirectories(world.disk, settings);
-      this.check(recoverData(world.disk, SILENT_LOG, settings), 'a power loss now');
+      if (isKilledFirst) this.interruptRecovery();
+      scratch.crash();
+      scratch.restart();
+      const recovered = this.recover();
+      this.check(recovered, when);
+      if (recovered.digestMismatches > 0)
+        this.fail('recovery-gives-a-real-tree', `after ${when}, server ${member.id} replays to a wrong digest`);
     } catch (error) {
       if (error instanceof TxnLogError || (error instanceof RecoveryError && isRotten)) return;
-      this.fail('only-a-damaged-disk-prevents-recovery', `server ${this.member.id}, after a power loss now: ${error}`);
+      this.fail('only-a-damaged-disk-prevents-recovery', `after ${when}, server ${member.id} reports ${error}`);
     }
+  }
+
+  private interruptRecovery(): void {
+    let stepsLeft = this.scratch.disk.random.integer(MAX_RECOVERY_STEPS);
+    const stopListening = this.simulation.onEvent((event) => {
+      if ('path' in event && stepsLeft-- === 0) this.scratch.crash();
+    });
+    try {
+      this.recover();
+    } catch (error) {
+      if (this.scratch.isRunning) throw error;
+    } finally {
+      stopListening();
+    }
+  }
+
+  /** The blocking part of `openDatabase`. */
+  private recover(): RecoveryResult {
+    const { settings } = this;
+    const { disk } = this.scratch.world;
+    for (const directory of [settings.snapshotDirectory, settings.logDirectory]) ensureDirectory(disk, directory, true);
+    prepareDirectories(disk, settings);
+    return recoverData(disk, SILENT_LOG, settings);
   }
 
   /** @returns the history that the data belongs to */

@@ -67,6 +67,8 @@ const COMMON_FEATURES: readonly Feature[] = [
 
 /** The faults that can recur throughout a run, because a machine is back to work soon after each. */
 const RECURRING_KINDS: readonly FaultKind[] = [
+  'lost connections',
+  'partition until an expiry',
   'crash',
   'kill at a disk step',
   'half-open connections',
@@ -75,7 +77,7 @@ const RECURRING_KINDS: readonly FaultKind[] = [
 
 const MAX_DURATIONS_MS: Partial<Record<FaultKind, number>> = {
   'stalled disk': MAX_STALL_MS,
-  'partition until an expiry': 300,
+  'partition until an expiry': 20,
 };
 const DURATION_MS = 12_000;
 const HEAVY_DURATION_MS = 6000;
@@ -158,7 +160,16 @@ function randomFaults(random: SeededRandom, plan: EnsemblePlan): EnsembleFault[]
   // A new server is started while the ensemble is already running.
   for (const server of ids.slice(plan.participants + plan.observers))
     faults.push({ kind: 'crash', server, atMs: 0, forMs: random.integer(durationMs / 2) });
-  return faults.sort((one, other) => one.atMs - other.atMs);
+  return faults.map(withRequestInFlight).sort((one, other) => one.atMs - other.atMs);
+}
+
+/** Such a partition is pointless unless it holds a request back. */
+function withRequestInFlight(fault: EnsembleFault): EnsembleFault {
+  if (fault.kind !== 'partition until an expiry') return fault;
+  return {
+    ...fault,
+    trigger: { event: 'a client sends a request', every: fault.trigger?.every ?? 1, times: 1, delayMs: 0 },
+  };
 }
 
 function canOccur(event: ProtocolEvent, { reconfig, features }: EnsemblePlan): boolean {
