@@ -13,7 +13,8 @@ import type { Buffer } from 'node:buffer';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
-import { firstSessionIdAfter, nextSessionId } from '#09-session-creation/session-handshake.js';
+import { firstUnusedSessionId } from '#09-session-creation/first-unused-id.js';
+import { nextSessionId } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
 import { createSession } from '#12-request-processors/operations/session.js';
@@ -63,8 +64,7 @@ export class LearnerRequestChain implements RequestChain {
     this.owner = owner;
     this.leader = leader;
     this.finalProcessor = new FinalRequestProcessor(owner.state, (transaction) => member.database.apply(transaction));
-    const { clock } = member.world;
-    this.lastSessionId = firstSessionIdAfter(member.database, clock.wallMs(), Number(BigInt.asUintN(8, member.id)));
+    this.lastSessionId = firstUnusedSessionId(member.database, member.world, member.id);
   }
 
   get report(): RoleReport {
@@ -89,6 +89,10 @@ export class LearnerRequestChain implements RequestChain {
     const session = { id: this.lastSessionId, timeoutMs, isClosing: false, owner: this.member.id };
     this.knownSessions.set(session.id, session);
     return session;
+  }
+
+  abandonSession({ id }: Session): void {
+    this.knownSessions.delete(id);
   }
 
   /** With the option of local sessions, replicates one that only this server knows, before its first ephemeral node. */
