@@ -299,7 +299,11 @@ export class QuorumPeer implements ElectingPeer {
   private createElection(): Election {
     const election = (this.options.createElection ?? createFastLeaderElection)(this);
     if (!this.configuration.server.readOnlyModeEnabled) return election;
-    return withReadOnlyMode(election, { member: () => this.member, onFailure: (error) => this.fail(error) });
+    return withReadOnlyMode(election, {
+      member: () => this.member,
+      missingData: this.missingData,
+      onFailure: (error) => this.fail(error),
+    });
   }
 
   /** A leader that a change of membership removes can designate its successor, which makes the election unnecessary. */

@@ -7,6 +7,7 @@
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import type { MissingData } from '#08-cluster-startup/missing-data.js';
 import type { Election } from '#08-cluster-startup/role.js';
 import { ReadOnlyChain } from '#12-request-processors/read-only-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
@@ -17,6 +18,7 @@ import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-ser
 const MIN_GRACE_MS = 2000;
 
 export interface ReadOnlyModePeer {
+  readonly missingData: MissingData;
   member(): EnsembleMember;
   /** Called on an internal error. */
   onFailure(error: unknown): void;
@@ -30,7 +32,8 @@ export function withReadOnlyMode(election: Election, peer: ReadOnlyModePeer): El
       const graceMs = Math.max(MIN_GRACE_MS, member.serverConfig.tickTimeMs);
       let server: ZooKeeperServer | null = null;
       const timer = member.world.clock.schedule(graceMs, () => {
-        if (isConsistent(member.database.tree)) server = startReadOnlyServer(member, (error) => peer.onFailure(error));
+        if (peer.missingData.isSuspected || !isConsistent(member.database.tree)) return;
+        server = startReadOnlyServer(member, (error) => peer.onFailure(error));
       });
       try {
         return await election.lookForLeader();

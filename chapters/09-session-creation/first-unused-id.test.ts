@@ -1,5 +1,6 @@
 /** While the clock is behind the data, the data alone would give every start the same first ID. */
 import { expect, test } from 'vitest';
+import { firstUnusedSessionId } from '#09-session-creation/first-unused-id.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 test.each([
@@ -23,4 +24,11 @@ test.each([
     for (let writes = 0; writes < 10; writes++) await zoo.settle(writer.setData('/counter', ''));
   }
   expect(ids.size).toBe(4);
+});
+
+test('two servers whose IDs have the same low byte begin with different IDs in the same millisecond', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1, participants: 1, isStandalone: true });
+  await zoo.settle(zoo.startAll());
+  const { database, world } = zoo.member(1).server ?? expect.unreachable();
+  expect(firstUnusedSessionId(database, world, 357n)).not.toBe(firstUnusedSessionId(database, world, 101n));
 });

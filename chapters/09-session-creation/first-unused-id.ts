@@ -21,7 +21,9 @@ export function firstUnusedSessionId(
   const serverId = Number(BigInt.asUintN(8, myId));
   const nowMs = clock.wallMs();
   const first = firstSessionIdAfter(history, nowMs, serverId);
-  if (first === firstSessionId(nowMs, serverId) && !isLocal) return first;
+  // An ID has room for one byte of the server's ID, so server 357 must not begin where server 101 does.
+  const hasOwnPrefix = BigInt(serverId) === myId;
+  if (first === firstSessionId(nowMs, serverId) && hasOwnPrefix && !isLocal) return first;
   const startMs = Number(BigInt.asUintN(56, first) >> 16n) + 1 + random.integer(MAX_SKIPPED_MS);
   return sessionId(firstSessionId(startMs, serverId) + BigInt(random.integer(MAX_COUNTER)));
 }

@@ -86,3 +86,18 @@ test('a follower forgets the session of a handshake that its throttler has dropp
   expect(stats.staleRequestsDropped).toBe(1);
   expect([...Reflect.get(chain, 'knownSessions').keys()]).toEqual([writer.sessionId]);
 });
+
+test('the close of a local session does not fail its earlier write, which waits behind a reconfig', async () => {
+  const peer = { reconfigEnabled: true, localSessionsEnabled: true };
+  const zoo = new SimulatedEnsemble({ seed: 1, observers: 1, server: { skipAcl: true }, peer });
+  await zoo.settle(zoo.startAll());
+  await zoo.untilAgreed();
+  const { id, machine } = zoo.leader as SimulatedMember;
+  const admin = await zoo.settle(zoo.connect('admin', { to: Number(id) }));
+  const client = await zoo.settle(zoo.connect('client', { to: Number(id) }));
+  machine.stallDisk(50);
+  const reconfig = admin.reconfigure({ leaving: ['4'] });
+  await zoo.simulation.runFor(10);
+  await zoo.settle(Promise.all([client.create('/result'), client.close(), reconfig]));
+  expect(await zoo.settle(admin.exists('/result'))).not.toBeNull();
+});

@@ -163,6 +163,18 @@ describe('the files of a server whose snapshot was ahead of its log', () => {
   });
 });
 
+test('a server that may have lost its data does not serve its empty tree in read-only mode', async () => {
+  const { zoo, simulation, follower, other } = await startEnsemble({ readOnlyModeEnabled: true });
+  await zoo.settle(follower.stop());
+  const { disk } = follower.machine.world;
+  for (const name of disk.list('/data/version-2')) disk.remove(`/data/version-2/${name}`);
+  Object.assign(zoo.configuration.peer, { autocreateDb: false });
+  for (const { machine } of zoo.members) simulation.network.isolate(machine.name);
+  await zoo.settle(follower.start());
+  await simulation.runFor(20_000);
+  expect([follower.server?.isReadOnly, other.server?.isReadOnly]).toEqual([undefined, true]);
+});
+
 // The session closes after the snapshot has begun, and before it reaches /service/node.
 test.each(['has been written', 'is written as it was before a new ACL'])(
   'replay of a closeSession without a list of paths updates a parent that %s',

@@ -43,6 +43,8 @@ export class LocalSessions implements RequestChain {
   private readonly dependencies: LocalSessionsDependencies;
   private readonly chain: RequestChain;
   private readonly final: FinalRequestProcessor;
+  /** Closed by their clients. `isClosing` would also fail the earlier writes that the chain still holds back. */
+  private readonly closedSessions = new WeakSet<Session>();
 
   /** @param chain the role's chain */
   constructor(dependencies: LocalSessionsDependencies, chain: RequestChain) {
@@ -96,7 +98,8 @@ export class LocalSessions implements RequestChain {
     const { session, operation } = request;
     if (!this.isLocal(session)) {
       // The leader cannot know that a local session has ended, so its writes are rejected here.
-      const isExpired = session.isClosing && operation.kind === 'write' && operation.session !== 'ends';
+      const hasEnded = session.isClosing || this.closedSessions.has(session);
+      const isExpired = hasEnded && operation.kind === 'write' && operation.session !== 'ends';
       this.chain.submit(isExpired ? toRejectedRequest(request, ErrorCode.SessionExpired) : request);
     } else if (operation.session === 'begins') this.handleCreateSession(request);
     else if (operation.session === 'ends') this.handleCloseSession(request);
@@ -115,7 +118,7 @@ export class LocalSessions implements RequestChain {
   /** Handled as a read, so that the reply follows those to the client's earlier requests. */
   private handleCloseSession(request: Request): void {
     this.chain.submit({ ...request, operation: closeLocalSession, awaitsCommit: false });
-    this.localSessions.setClosing(request.session.id);
+    this.closedSessions.add(request.session);
     this.localSessions.remove(request.session.id);
   }
 
