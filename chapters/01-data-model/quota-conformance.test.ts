@@ -153,6 +153,16 @@ describeServers('enforceQuota=true', (server) => {
     expect((await session.call('delete', deleteRequest('/elsewhere'))).err).toBe(-101);
     proves('QU-3', 'MU-6');
   });
+
+  test('the steps of one multi can exceed a hard limit together', async () => {
+    using session = await openSession(running.port);
+    await createNode(session, '/five');
+    await setQuota(session, '/five', 'count=-1,bytes=-1=;countHardLimit=5');
+    const step = (index: number) => ({ type: OpCode.create, record: createRequest(`/five/${index}`) });
+    await session.ok('multi', [...Array(100).keys()].map(step));
+    expect(await usage(session, '/five')).toMatch(/^count=101,/);
+    proves('QU-3');
+  });
 });
 
 describeServers('without enforceQuota', (server) => {
