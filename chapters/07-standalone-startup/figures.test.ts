@@ -86,6 +86,9 @@ test('a first start makes each new file durable', async () => {
   });
   await zoo.settle(zoo.start());
   expect(steps.splice(0)).toEqual([
+    // Once for the snapshots and once for the logs, in case an earlier process was killed.
+    'sync the directory',
+    'sync the directory',
     'create unfinished.snapshot.0',
     'sync unfinished.snapshot.0',
     'rename unfinished.snapshot.0',

@@ -47,6 +47,7 @@ const TOTAL_ORDER = 'total-order';
 const AGREEMENT = 'agreement';
 const REPLICAS_CONVERGE = 'replicas-converge';
 const FRESH_READ_AFTER_SYNC = 'reads-after-sync-are-up-to-date';
+const DEPOSED_SYNC = 'deposed-leaders-answer-no-sync';
 const ENSEMBLE_RECOVERS = 'ensemble-recovers';
 
 export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
@@ -160,7 +161,14 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: 'Observers count toward a quorum.',
-    caughtBy: [COMMITS_ON_DISK, ENSEMBLE_RECOVERS, FRESH_READ_AFTER_SYNC, NO_COMMIT_LOST, ONE_LEADER_PER_EPOCH],
+    caughtBy: [
+      COMMITS_ON_DISK,
+      DEPOSED_SYNC,
+      ENSEMBLE_RECOVERS,
+      FRESH_READ_AFTER_SYNC,
+      NO_COMMIT_LOST,
+      ONE_LEADER_PER_EPOCH,
+    ],
     plan: { participants: 3, observers: 2, faults: ['partition'] },
     roles: defectiveRoles({
       overrides: ({ verifier }) => ({
@@ -236,7 +244,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     assumption: 'A leader can answer sync without confirming that it still has a quorum.',
     apache: 'seen by Jepsen',
     plan: { participants: 5, observers: 0, clients: 2, script: [2, 3, 4].flatMap(staleLeaderFaults) },
-    caughtBy: ['deposed-leaders-answer-no-sync', FRESH_READ_AFTER_SYNC],
+    caughtBy: [DEPOSED_SYNC, FRESH_READ_AFTER_SYNC],
     roles: defectiveRoles({
       createLeader: (member) => {
         const leader = new Leader(member);

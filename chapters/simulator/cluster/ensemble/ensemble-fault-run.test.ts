@@ -37,11 +37,16 @@ test('the checkers notice a configuration off the chain, and a write on a read-o
 });
 
 test('the checker of recovery notices a standalone server that does not fsync, although it never crashes', async () => {
-  const plan = createEnsemblePlan(1, { participants: 1, observers: 0, clients: 3, script: [] });
-  const run = new EnsembleFaultRun({ ...plan, features: ['standalone'] }, createServerRoles);
-  Object.assign(run.zoo.configuration.server, { forceSync: false });
-  // This invariant would fail first.
-  Object.assign(run.stateChecker ?? {}, { checkCommits: () => {} });
-  await run.run();
-  expect(run.violation?.invariant).toBe('recovery-keeps-acknowledged-writes');
+  const invariants = [];
+  // A run recovers only a few copies, and a power loss may spare what was not fsynced.
+  for (let seed = 1; seed <= 5; seed++) {
+    const plan = createEnsemblePlan(seed, { participants: 1, observers: 0, clients: 3, script: [] });
+    const run = new EnsembleFaultRun({ ...plan, features: ['standalone'] }, createServerRoles);
+    Object.assign(run.zoo.configuration.server, { forceSync: false });
+    // This invariant would fail first.
+    Object.assign(run.stateChecker ?? {}, { checkCommits: () => {} });
+    await run.run();
+    invariants.push(run.violation?.invariant);
+  }
+  expect(invariants).toContain('recovery-keeps-acknowledged-writes');
 });

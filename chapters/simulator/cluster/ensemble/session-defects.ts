@@ -38,7 +38,7 @@ export const SESSION_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: 'Removing a session is enough; its ephemeral nodes disappear on their own.',
-    caughtBy: ['no-ephemeral-outlives-its-session'],
+    caughtBy: ['no-ephemeral-outlives-its-session', 'recovery-gives-a-real-tree'],
     roles: defectiveRoles({
       overrides: ({ database }) => {
         const apply = (transaction: Transaction): TxnResult => {

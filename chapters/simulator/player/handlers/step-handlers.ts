@@ -96,10 +96,14 @@ function serverStep(entries: readonly EnsembleEntry[], index: number, isEnsemble
   }
 }
 
-function standaloneDiskStep({ text, atMs }: NoteEntry, earlier: readonly EnsembleEntry[]): Step {
+function standaloneDiskStep({ machine, text, atMs }: NoteEntry, earlier: readonly EnsembleEntry[]): Step {
   if (text.endsWith(' fails')) return 'fault';
   // Recovery truncates a torn write before any simulated time passes.
-  if (earlier.some((other) => other.kind === 'restart' && other.atMs === atMs)) return handledBy('recover');
-  if (text.startsWith('fsync')) return handledBy('SyncRequestProcessor.forwardBatch');
-  return handledBy(text.startsWith('preallocates') ? 'FilePadding.nextPadding' : 'TxnLog.writePending');
+  const restart = earlier.findLast((other) => other.kind === 'restart' && other.machine === machine);
+  if (restart?.atMs === atMs) return handledBy('recover');
+  if (!text.startsWith('fsync'))
+    return handledBy(text.startsWith('preallocates') ? 'FilePadding.nextPadding' : 'TxnLog.writePending');
+  // Before it serves, a restarted server fsyncs the log that it has read.
+  const isStarting = restart && !earlier.some((other) => other.kind === 'disk' && other.atMs > restart.atMs);
+  return isStarting ? 'narration' : handledBy('SyncRequestProcessor.forwardBatch');
 }
