@@ -4,7 +4,8 @@
  *
  * - `recovery-gives-a-real-tree`: the server has had exactly these nodes, stats, ACLs, sessions and this digest.
  * - `recovery-keeps-acknowledged-writes`.
- * - `only-a-damaged-disk-prevents-recovery`: one with a rotten byte, or a torn write that looks like one.
+ * - `only-a-damaged-disk-prevents-recovery`: one with a rotten byte, or a torn write that looks like one, because a
+ *   later entry of its batch has survived.
  */
 import { DataTree } from '#01-data-model/data-tree.js';
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
@@ -93,7 +94,8 @@ export class RecoveryChecker {
       if (recovered.digestMismatches > 0)
         this.fail('recovery-gives-a-real-tree', `after ${when}, server ${member.id} replays to a wrong digest`);
     } catch (error) {
-      if (error instanceof TxnLogError || (error instanceof RecoveryError && isRotten)) return;
+      if (isRotten && (error instanceof TxnLogError || error instanceof RecoveryError)) return;
+      if (error instanceof TxnLogError && error.message.includes('a valid entry follows')) return;
       this.fail('only-a-damaged-disk-prevents-recovery', `after ${when}, server ${member.id} reports ${error}`);
     }
   }
