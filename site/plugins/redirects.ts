@@ -7,6 +7,14 @@ import { createTables } from '../../labs/runner/migration/rename-table';
 import { routePath } from '../address';
 import { releases } from './renames';
 
+/** Test drivers that were removed, each with the one that does its job now. */
+const SUCCESSORS = {
+  '07-standalone-startup/simulation/careful-writer': 'simulator/cluster/ensemble/client-workload',
+  '07-standalone-startup/simulation/troubled-run': 'simulator/cluster/ensemble/ensemble-fault-run',
+  'simulator/cluster/server/durability-workload': 'simulator/cluster/ensemble/client-workload',
+  'simulator/cluster/server/server-fault-run': 'simulator/cluster/ensemble/ensemble-fault-run',
+};
+
 export default function redirects(): Plugin {
   return {
     name: 'zoowalk-redirects',
@@ -29,7 +37,8 @@ export default function redirects(): Plugin {
 }
 
 function movedModules(): Map<string, string> {
-  const moves = new Map(Array.from(ADAPTERS.keys(), (module) => [module, module]));
+  const moves = new Map(Object.entries(SUCCESSORS));
+  for (const module of ADAPTERS.keys()) moves.set(module, module);
   for (const table of createTables(releases)) {
     for (const [module, { movedTo }] of table.modules) {
       if (movedTo !== undefined) moves.set(module, table.currentModule(module));
