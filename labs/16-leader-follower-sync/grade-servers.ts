@@ -94,12 +94,13 @@ export class SyncPair {
     return openLearner(this.simulation, history);
   }
 
-  /** Cuts the learner's power after this many disk operations, and resolves then. */
+  /** Cuts the learner's power after this many disk operations, and resolves then, unless it has been cut before. */
   failAfter(steps: number): Promise<void> {
     const machine = this.simulation.machine('learner');
     let done = 0;
     return new Promise((resolve) => {
       const stopListening = this.simulation.onEvent((event) => {
+        if (event.kind === 'crash') stopListening();
         if (!('path' in event) || event.machine !== machine.name || ++done < steps) return;
         stopListening();
         machine.crash();

@@ -22,7 +22,7 @@ export class FollowerConnection {
   /** Whether the follower has acknowledged NEWLEADER. */
   isSynced = false;
   /** Tracks the last COMMIT that was sent, because the reply to a `sync` must follow the commits that precede it. */
-  readonly syncs = new HeldSyncs(NO_ZXID, () => this.sendPacket({ type: PacketType.sync }));
+  private readonly syncs = new HeldSyncs(NO_ZXID);
   private readonly member: EnsembleMember;
   /** ACKs that overtook the one of NEWLEADER, as those of Apache's follower can. */
   private readonly earlyAcks: FollowerMessage[] = [];
@@ -32,6 +32,11 @@ export class FollowerConnection {
   constructor(channel: QuorumChannel, member: EnsembleMember) {
     this.channel = channel;
     this.member = member;
+  }
+
+  /** Sends the reply to a `sync` or a REVALIDATE, behind everything that is committed by now. */
+  sendAfterCommits(packet: LeaderPacket): void {
+    this.syncs.add(this.member.database.tree.lastProcessedZxid, () => this.sendPacket(packet));
   }
 
   toMessages(packet: AckEpochPacket | AckPacket): FollowerMessage[] {

@@ -1,28 +1,28 @@
-/** Holds back the replies to `sync` requests until a server has got as far as each must wait for. */
+/**
+ * Holds back the replies to `sync` requests until a server has got as far as each must wait for. REVALIDATE counts as one,
+ * because a session that has moved must see its earlier writes.
+ */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { Fifo } from '#runtime/fifo.js';
 
 export class HeldSyncs {
-  private readonly barrierZxids = new Fifo<Zxid>();
-  private readonly reply: () => void;
+  private readonly held = new Fifo<{ readonly barrierZxid: Zxid; readonly reply: () => void }>();
   private reachedZxid: Zxid;
 
-  constructor(reachedZxid: Zxid, reply: () => void) {
+  constructor(reachedZxid: Zxid) {
     this.reachedZxid = reachedZxid;
-    this.reply = reply;
   }
 
-  add(barrierZxid: Zxid): void {
-    this.barrierZxids.push(barrierZxid);
+  add(barrierZxid: Zxid, reply: () => void): void {
+    this.held.push({ barrierZxid, reply });
     this.advanceTo(this.reachedZxid);
   }
 
   advanceTo(zxid: Zxid): void {
     this.reachedZxid = zxid;
-    const { barrierZxids } = this;
-    for (let barrier = barrierZxids.peek(); barrier !== undefined && barrier <= zxid; barrier = barrierZxids.peek()) {
-      barrierZxids.shift();
-      this.reply();
+    for (let next = this.held.peek(); next !== undefined && next.barrierZxid <= zxid; next = this.held.peek()) {
+      this.held.shift();
+      next.reply();
     }
   }
 }

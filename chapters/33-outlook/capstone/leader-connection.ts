@@ -145,7 +145,7 @@ export class LeaderConnection {
       },
       (error) => this.fail(error),
     );
-    const syncs = new HeldSyncs(member.database.tree.lastProcessedZxid, () => chain.onSyncReply());
+    const syncs = new HeldSyncs(member.database.tree.lastProcessedZxid);
     this.serving = { zkServer, chain, syncs };
     member.onEpochEstablished(member.epochs.current);
     zkServer.start();
@@ -215,10 +215,10 @@ export class LeaderConnection {
         if (serving) this.sendPacket({ ...packet, sessions: serving.chain.drainTouchedSessions() });
         return;
       case PacketType.revalidate:
-        serving?.chain.onRevalidateReply(packet.result);
+        serving?.syncs.add(this.lastCommitZxid, () => serving.chain.onRevalidateReply(packet.result));
         return;
       case PacketType.sync:
-        serving?.syncs.add(this.lastCommitZxid);
+        serving?.syncs.add(this.lastCommitZxid, () => serving.chain.onSyncReply());
         return;
       default:
         throw unexpectedPacket(

@@ -205,12 +205,12 @@ export class LeaderRole implements Role {
       throw unexpectedPacket(packet);
     } else if (packet.type === PacketType.request) {
       if (packet.opcode !== OpCode.sync) server.submitLearnerRequest(id, packet);
-      else server.readBarrier(() => follower.syncs.add(member.database.tree.lastProcessedZxid));
+      else server.readBarrier(() => follower.sendAfterCommits({ type: PacketType.sync }));
     } else if (packet.type === PacketType.ping) {
       server.touchSessions(decodeSessions(packet.sessions));
       server.proposals.onPingReply(id, packet.zxid);
     } else if (packet.type === PacketType.revalidate) {
-      server.revalidateSession(id, packet, (result) => follower.sendPacket({ type: packet.type, result }));
+      server.revalidateSession(id, packet, (result) => follower.sendAfterCommits({ type: packet.type, result }));
     } else throw unexpectedPacket(packet);
   }
 
