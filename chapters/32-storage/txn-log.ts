@@ -153,7 +153,8 @@ export class TxnLog {
    */
   async closeFor(changeFiles: () => void | Promise<void>): Promise<void> {
     if (this.failure) throw this.failure;
-    this.close();
+    this.failure = new Error('the transaction log is closed until a truncation or a new snapshot has been persisted');
+    this.closeFile();
     try {
       await changeFiles();
     } catch (error) {
