@@ -448,6 +448,8 @@ simulated(
       const nowMs = zoo.machine.world.clock.wallMs();
       const lastIdTimeMs = nowMs - (nowMs % 2 ** 40) + Number(BigInt.asUintN(40, last >> 16n));
       zoo.machine.jumpWallClock(lastIdTimeMs - attempt.random.integer(4) - nowMs);
+      // The server skips a random number of IDs after this gap's result, which would hide a wrong one.
+      Object.assign(zoo.machine.world.random, { integer: () => 0 });
       await zoo.settle(zoo.start());
       // Set the clock back further, so that the next transactions are older than the time in the session IDs.
       zoo.machine.jumpWallClock(-HOUR_MS);
