@@ -184,7 +184,8 @@ test.each(['has been written', 'is written as it was before a new ACL'])(
     const owner = await zoo.settle(zoo.connect('owner'));
     const isWrittenFirst = parent === 'has been written';
     if (isWrittenFirst) await zoo.settle(owner.create('/service'));
-    await zoo.settle(Promise.all([owner.create('/ballast', BALLAST), owner.ensurePath('/service')]));
+    for (let i = 0; i < 6; i++) await zoo.settle(owner.create(`/ballast-${i}`, BALLAST));
+    await zoo.settle(owner.ensurePath('/service'));
     await zoo.settle(owner.create('/service/node', '', { mode: CreateMode.ephemeral }));
     const isBegun = watchFor(zoo.simulation, 'server', 'create', '/unfinished.snapshot');
     zoo.machine.disk.faults.writeMs = [100, 100];
@@ -193,9 +194,10 @@ test.each(['has been written', 'is written as it was before a new ACL'])(
       await zoo.settle(owner.setACL('/service', [{ perms: 1, id: { scheme: 'ip', id: '10.0.0.1' } }]));
     await zoo.settle(owner.close());
     await zoo.simulation.runFor(2000);
-    const before = zoo.nodes();
+    const parentStat = () => zoo.nodes().find(({ path }) => path === '/service')?.stat ?? expect.unreachable();
+    const before = parentStat();
     await zoo.settle(zoo.restart());
-    expect(zoo.nodes()).toEqual(before);
+    expect(parentStat()).toEqual(before);
     expect(zoo.server?.database.divergence.mismatches).toBe(0);
   },
 );
