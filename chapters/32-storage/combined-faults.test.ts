@@ -194,10 +194,11 @@ test.each(['has been written', 'is written as it was before a new ACL'])(
       await zoo.settle(owner.setACL('/service', [{ perms: 1, id: { scheme: 'ip', id: '10.0.0.1' } }]));
     await zoo.settle(owner.close());
     await zoo.simulation.runFor(2000);
-    const parentStat = () => zoo.nodes().find(({ path }) => path === '/service')?.stat ?? expect.unreachable();
-    const before = parentStat();
+    // `toEqual` takes seconds to compare the ballast byte by byte.
+    const nodes = () => zoo.nodes().map((node) => ({ ...node, data: String(node.data) }));
+    const before = nodes();
     await zoo.settle(zoo.restart());
-    expect(parentStat()).toEqual(before);
+    expect(nodes()).toEqual(before);
     expect(zoo.server?.database.divergence.mismatches).toBe(0);
   },
 );
