@@ -4,6 +4,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { outcomeFile, type VitestOutcome } from '#testing/harness/outcome-reporter.node.js';
+import { endedChildrenCpuSeconds } from '#testing/processes/process-stat.node.js';
 import { commandLine } from './programs.node.js';
 import { type Counts, countsFromExitCode, countsFromVitest } from './test-counts.js';
 import { type TestPart, VITEST } from './test-parts.js';
@@ -13,6 +14,10 @@ export interface PartResult {
   readonly counts: Counts;
   readonly failures: readonly string[];
   readonly seconds: number;
+  /** Null on systems other than Linux. */
+  readonly cpuSeconds: number | null;
+  /** The test files of the Vitest part. */
+  readonly files: VitestOutcome['files'];
 }
 
 const project = fileURLToPath(new URL('..', import.meta.url));
@@ -29,39 +34,56 @@ export async function runPart(part: TestPart): Promise<PartResult> {
   console.log(`--- ${part.name}: ${part.description}`);
   const startedMs = performance.now();
   const outcome = part.name === VITEST ? await runVitest(part) : await runCheck(part);
-  return { part, ...outcome, seconds: (performance.now() - startedMs) / 1000 };
+  return { part, ...outcome, seconds: (performance.now() - startedMs) / 1000, cpuSeconds: cpuSecondsOfLastPart() };
 }
 
-type Outcome = Pick<PartResult, 'counts' | 'failures'>;
+type Outcome = Pick<PartResult, 'counts' | 'failures' | 'files'>;
+
+let accountedCpuSeconds = 0;
+
+/** The kernel adds a child's time to its parent's total when the child ends. */
+function cpuSecondsOfLastPart(): number | null {
+  const total = endedChildrenCpuSeconds();
+  if (total === null) return null;
+  const seconds = total - accountedCpuSeconds;
+  accountedCpuSeconds = total;
+  return seconds;
+}
 
 /** Other parts run at the same time, so each line of output starts with the name of its part. */
-async function runCheck({ name, command, args }: TestPart): Promise<Outcome> {
+async function runCheck(part: TestPart): Promise<Outcome> {
+  const { name } = part;
   let tail = '';
-  const exitCode = await run(command, args, (line) => {
+  const exitCode = await run(part, (line) => {
     tail = `${tail}${line}\n`.slice(-TAIL_CHARACTERS);
     console.log(`[${name}] ${line}`);
   });
   return {
     counts: countsFromExitCode(exitCode),
     failures: exitCode === 0 ? [] : [`${name}, which ended with\n${tail}`],
+    files: [],
   };
 }
 
 /** Vitest redraws its own lines, so it gets the terminal, and a reporter writes its failures to a file. */
-async function runVitest({ command, args }: TestPart): Promise<Outcome> {
+async function runVitest(part: TestPart): Promise<Outcome> {
   rmSync(outcomeFile, { force: true });
-  const exitCode = await run(command, [...args, ...REPORTERS]);
+  const exitCode = await run({ ...part, args: [...part.args, ...REPORTERS] });
   const outcome = existsSync(outcomeFile) ? (JSON.parse(readFileSync(outcomeFile, 'utf8')) as VitestOutcome) : null;
-  return { counts: countsFromVitest(outcome, exitCode), failures: outcome?.failures ?? [] };
+  return {
+    counts: countsFromVitest(outcome, exitCode),
+    failures: outcome?.failures ?? [],
+    files: outcome?.files ?? [],
+  };
 }
 
 /**
  * @param onLine receives the lines of stdout and stderr; without it, the child inherits them
  * @returns the exit code
  */
-function run(command: string, args: readonly string[], onLine?: (line: string) => void): Promise<number> {
+function run({ command, args, env: partEnv }: TestPart, onLine?: (line: string) => void): Promise<number> {
   return new Promise((resolve, reject) => {
-    const env = process.stdout.isTTY ? { FORCE_COLOR: '1', ...process.env } : process.env;
+    const env = { ...(process.stdout.isTTY ? { FORCE_COLOR: '1' } : {}), ...partEnv, ...process.env };
     const output = onLine ? 'pipe' : 'inherit';
     const child = spawn(...commandLine(command, args), { cwd: project, env, stdio: ['inherit', output, output] });
     for (const input of [child.stdout, child.stderr])

@@ -9,8 +9,11 @@ export interface TestPart {
   readonly description: string;
   readonly command: string;
   readonly args: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
   /** Whether it takes minutes. */
   readonly isLong?: boolean;
+  /** Whether it repeats a piece of another part, and so runs only if `--only` names it. */
+  readonly isPiece?: boolean;
 }
 
 /** The only part whose tests are counted individually. Every other part counts as one. */
@@ -57,6 +60,14 @@ export const testParts: readonly TestPart[] = [
     args: ['run', '--silent', 'build'],
   },
   { name: VITEST, description: 'all tests', command: 'vitest', args: ['run'] },
+  {
+    name: 'apache',
+    description: "only the conformance tests' runs on Apache's server",
+    command: 'vitest',
+    args: ['run', '--project=!shared', '--testNamePattern=\\[apache(, oldest)?\\]'],
+    isLong: true,
+    isPiece: true,
+  },
   {
     name: 'site',
     description: "the site's types, build and browser tests",

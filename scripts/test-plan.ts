@@ -28,7 +28,7 @@ export function selectPlan(options: PlanOptions): TestPlan {
   const { filters = [], skip = [] } = options;
   const only = options.only ?? (filters.length > 0 ? [VITEST] : null);
   const plan = basePlan(options, only !== null);
-  const parts = plan.parts.filter(({ name }) => (only?.includes(name) ?? true) && !skip.includes(name));
+  const parts = plan.parts.filter(({ name, isPiece }) => (only?.includes(name) ?? !isPiece) && !skip.includes(name));
   const projectFlags = options.skipPortable ? ['--project=!shared'] : [];
   return { ...plan, parts: withArguments(parts, VITEST, [...projectFlags, ...filters]) };
 }
@@ -36,11 +36,23 @@ export function selectPlan(options: PlanOptions): TestPlan {
 function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, hasNamedParts: boolean): TestPlan {
   if (exhaustive) return fullPlan(['--no-cache']);
   if (!all) return hasNamedParts ? fullPlan([]) : quickPlan(peersAreRequired);
+  return productPlan();
+}
+
+/** Asks whether the product is right, and leaves it to the exhaustive run to ask whether the checks are. */
+function productPlan(): TestPlan {
   const descriptions = [
-    "the labs' mutants, and their answers with every check and seed",
-    'further seeds, inputs and pages for the slowest tests',
+    "the conformance tests' runs on Apache's server",
+    "the labs' other right and wrong answers, partial starters and mutants",
+    'accessibility and layout checks of further pages',
+    'further seeds and inputs for the slowest tests',
   ];
-  return { ...fullPlan(['--no-cache', '--quick']), omitted: { descriptions, command: 'npm run test:exhaustive' } };
+  const plan = fullPlan(['--no-cache', '--quick', '--sample']);
+  return {
+    ...plan,
+    parts: plan.parts.map((part) => (part.name === VITEST ? { ...part, env: { ZOOWALK_SERVERS: 'zoowalk' } } : part)),
+    omitted: { descriptions, command: 'npm run test:exhaustive' },
+  };
 }
 
 /** @param verifyFlags for `npm run labs:verify` */
@@ -53,7 +65,7 @@ function quickPlan(includesPeerTests: boolean): TestPlan {
   const descriptions = [
     ...(includesPeerTests ? [] : ['tests with Apache ZooKeeper, other clients and a browser']),
     ...Object.keys(longTests).map((subject) => `tests of ${subject}`),
-    ...testParts.filter(({ isLong }) => isLong).map(({ description }) => description),
+    ...testParts.filter(({ isLong, isPiece }) => isLong && !isPiece).map(({ description }) => description),
   ];
   const quickParts = testParts.filter(({ isLong }) => !isLong);
   const excludeFlags = Object.values(longTests).flatMap((globs) => globs.map((glob) => `--exclude=${glob}`));

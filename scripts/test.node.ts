@@ -10,6 +10,7 @@ import { type PlanOptions, selectPlan, stagesOf, type TestPlan } from './test-pl
 
 /** Limits each failure in the summary, so that one cannot push the others off the screen. */
 const MAX_FAILURE_LINES = 40;
+const SLOWEST_FILE_COUNT = 10;
 const partNames = testParts.map((part) => part.name);
 const PART_ALIASES: ReadonlyMap<string, string> = new Map([['floors', 'layers']]);
 
@@ -23,8 +24,8 @@ const program = new Command('npm test --')
   .option('--only <parts>', 'run only these parts (comma-separated)', parseParts)
   .option('--skip <parts>', 'leave out these parts (comma-separated)', parseParts)
   .option('--skip-portable', 'leave out the test files that use no real sockets, timers or processes')
-  .option('--all', 'run every part and every test file, as npm run test:all does')
-  .option('--exhaustive', "like --all, with the labs' mutants and further seeds, as npm run test:exhaustive does")
+  .option('--all', 'run every test of the product, as npm run test:all does')
+  .option('--exhaustive', 'also test the checks themselves, as npm run test:exhaustive does')
   .option('--seed <seed>', 'run the property tests with another seed: an integer, or "random"', parseSeed)
   .addHelpText(
     'after',
@@ -62,9 +63,11 @@ async function runPlan({ parts, includesPeerTests, omitted }: TestPlan): Promise
 
   // Repeat the failures, which later output has buried.
   for (const failure of results.flatMap(({ failures }) => failures)) console.log(`\nfailed: ${truncateLines(failure)}`);
+  printSlowestFiles(results.flatMap(({ files }) => files));
   console.log('');
-  for (const { part, counts, seconds } of results) {
-    console.log(`${part.name.padEnd(12)}${formatCounts(counts)} in ${seconds.toFixed(1)} s`);
+  for (const { part, counts, seconds, cpuSeconds } of results) {
+    const cpu = cpuSeconds === null ? '' : ` (CPU ${cpuSeconds.toFixed(0)} s)`;
+    console.log(`${part.name.padEnd(12)}${formatCounts(counts)} in ${seconds.toFixed(1)} s${cpu}`);
   }
   const missing = missingPeersMessage();
   if (missing) console.log(`\n${missing}`);
@@ -89,6 +92,14 @@ async function runInParallel(parts: readonly TestPart[]): Promise<PartResult[]> 
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
   return results;
+}
+
+function printSlowestFiles(files: PartResult['files']): void {
+  if (files.length <= SLOWEST_FILE_COUNT) return;
+  console.log('\nThe most CPU time went to these files (coverage/outcome.json lists all):');
+  for (const { path, cpuSeconds } of files.slice(0, SLOWEST_FILE_COUNT)) {
+    console.log(`${cpuSeconds.toFixed(1).padStart(6)} s  ${path}`);
+  }
 }
 
 function truncateLines(text: string): string {

@@ -1,6 +1,7 @@
 /**
  * Runs the same tests against Zoowalk and Apache ZooKeeper. If Apache's server is not installed, its tests are skipped
- * with the reason in their name, or fail with ZOOWALK_REQUIRE_PEERS=1. ZOOWALK_SERVERS=apache (or zoowalk) selects one.
+ * with the reason in their name, or fail with ZOOWALK_REQUIRE_PEERS=1. ZOOWALK_SERVERS=apache (or zoowalk) declares
+ * the tests for only one.
  */
 import { afterAll, beforeAll, beforeEach, describe, test } from 'vitest';
 // Imported for its augmentation of Vitest's TaskMeta.
@@ -93,11 +94,7 @@ function describeServer(
   title: string,
   tests: (server: ServerUnderTest) => void,
 ): void {
-  const only = process.env.ZOOWALK_SERVERS;
-  if (only !== undefined && !only.split(',').includes(server.name)) {
-    describe.skip(`${title}: excluded by ZOOWALK_SERVERS=${only}`, () => tests(server));
-    return;
-  }
+  if (process.env.ZOOWALK_SERVERS?.split(',').includes(server.name) === false) return;
   const body = (): void => {
     beforeEach((context) => {
       context.task.meta.server = server.name;

@@ -1,5 +1,18 @@
-/** Seeds fast-check before each test file. */
+/** Runs before each test file: seeds fast-check, and measures the file's CPU time for the outcome reporter. */
 import fc from 'fast-check';
+import { afterAll, TestRunner } from 'vitest';
 import { testSeed } from '#testing/harness/test-seed.node.js';
+import { endedChildrenCpuSeconds } from '#testing/processes/process-stat.node.js';
 
 fc.configureGlobal({ seed: testSeed });
+
+const startSeconds = cpuSeconds();
+const { file } = TestRunner.getCurrentSuite();
+afterAll(() => {
+  file.meta.cpuSeconds = cpuSeconds() - startSeconds;
+});
+
+function cpuSeconds(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1e6 + (endedChildrenCpuSeconds() ?? 0);
+}

@@ -1,11 +1,17 @@
-/** Reads other processes' CPU time and memory from Linux's /proc. The results are null on systems without /proc. */
+/** Reads processes' CPU time and memory from Linux's /proc. The results are null on systems without /proc. */
 import { readFileSync } from 'node:fs';
 
 /** The kernel's unit of CPU time (USER_HZ), which is 100 on every Linux that Node supports. */
 const TICKS_PER_SECOND = 100;
+/** Where `utime` and `cutime` are, counted from the field after the command name. The system time follows each. */
+const OWN_TIME_FIELD = 11;
+const CHILDREN_TIME_FIELD = 13;
 
 /** Returns the processes' total user and system CPU time, across all threads. */
 export const cpuSecondsOf = (pids: readonly number[]): number | null => sumOf(pids, readCpuSeconds);
+
+/** Returns the CPU time of this process's children that have ended, including that of their own children. */
+export const endedChildrenCpuSeconds = (): number | null => readCpuSeconds(process.pid, CHILDREN_TIME_FIELD);
 
 /** Returns the processes' total resident set size. */
 export const rssBytesOf = (pids: readonly number[]): number | null => sumOf(pids, readRssBytes);
@@ -17,12 +23,12 @@ function sumOf(pids: readonly number[], read: (pid: number) => number | null): n
   }, 0);
 }
 
-function readCpuSeconds(pid: number): number | null {
+function readCpuSeconds(pid: number, field: number = OWN_TIME_FIELD): number | null {
   const stat = readProc(`/proc/${pid}/stat`);
   if (stat === null) return null;
   // The second field is the command name in parentheses and may contain spaces, so count from its end.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  const [userTicks, systemTicks] = [Number(fields[11]), Number(fields[12])];
+  const [userTicks, systemTicks] = [Number(fields[field]), Number(fields[field + 1])];
   return (userTicks + systemTicks) / TICKS_PER_SECOND;
 }
 

@@ -6,7 +6,8 @@
  *     npm run labs:verify -- 11 --only right  verify only the answers whose name matches
  *     npm run labs:verify -- --no-cache      ignore cached results
  *     npm run labs:verify -- --no-mutants    skip mutation testing
- *     npm run labs:verify -- --quick         what npm run test:all runs
+ *     npm run labs:verify -- --quick         grade every answer, with fewer checks and seeds
+ *     npm run labs:verify -- --sample        grade only a fixed sample of the answers
  */
 import { availableParallelism } from 'node:os';
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
@@ -21,6 +22,7 @@ interface VerifyOptions {
   readonly cache: boolean;
   readonly mutants: boolean;
   readonly quick?: boolean;
+  readonly sample?: boolean;
   readonly only?: RegExp;
 }
 
@@ -34,6 +36,7 @@ const program = new Command('npm run labs:verify --')
     '--quick',
     "grade every answer, but with fewer checks and seeds; skip the mutants and the autograder's script",
   )
+  .option('--sample', 'grade only the starter, the reference, the released answers and one wrong answer')
   .exitOverride();
 
 try {
@@ -52,7 +55,7 @@ process.exit();
 async function verify(
   labs: readonly Lab[],
   selected: readonly Lab[],
-  { cache: usesCache, mutants: withMutants, quick = false, only = /^/ }: VerifyOptions,
+  { cache: usesCache, mutants: withMutants, quick = false, sample = false, only = /^/ }: VerifyOptions,
 ): Promise<boolean> {
   const scriptedLab = findLab(labs, SCRIPTED_LAB);
   using workspace = unpackAutograder(labs, scriptedLab);
@@ -70,10 +73,15 @@ async function verify(
         console.log(formatVerdict(number, verdict));
         if (verdict.problem !== null) failures.push(formatVerdict(number, verdict));
       };
-      await verifyLab(workspace, lab, { cache, filter: only, depth: quick ? 'quick' : 'full' }, onVerdict);
+      await verifyLab(
+        workspace,
+        lab,
+        { cache, filter: only, depth: quick ? 'quick' : 'full', isSample: sample },
+        onVerdict,
+      );
       // An interrupted run can resume from here. The file is too large to rewrite after every verdict.
       cache.save();
-      if (quick) continue;
+      if (quick || sample) continue;
       // Gradescope runs the script on Linux.
       if (lab === scriptedLab && process.platform !== 'win32' && only.test('autograder'))
         onVerdict(await verifyAutograderScript(workspace, lab));

@@ -33,6 +33,8 @@ export interface VerifySettings {
   /** Selects the answers by name. */
   readonly filter: RegExp;
   readonly depth: Depth;
+  /** Whether to leave out the answers that only test the lab's checks. */
+  readonly isSample: boolean;
 }
 
 const STARTER = 'starter';
@@ -45,13 +47,14 @@ export async function verifyLab(
   settings: VerifySettings,
   onVerdict: (verdict: Verdict) => void,
 ): Promise<void> {
-  const { cache, filter, depth } = settings;
+  const { cache, filter, depth, isSample } = settings;
   for (const each of staticChecks(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
   const whenRight: Expectation = { kind: depth === 'full' ? 'full marks' : 'no failure' };
   // An alternative answer tests the lab's checks, which rarely change. A released one tests the chapters around it.
   const whenAlternative: Expectation =
     depth === 'full' ? whenRight : { kind: 'no failure', slowChecks: ['s1', 'comparison'] };
-  const all = [...casesOf(lab, whenAlternative), ...(await releasedCases(lab, whenRight))];
+  const known = casesOf(lab, whenAlternative);
+  const all = [...(isSample ? sampleOf(known) : known), ...(await releasedCases(lab, whenRight))];
   const cases: VerifyCase[] = [];
   for (const each of all.filter(({ name }) => filter.test(name))) {
     if (cache.get(cacheKey(lab, each, depth), each.text) === undefined) cases.push(each);
@@ -146,6 +149,14 @@ function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
       },
     ),
   ];
+}
+
+/** The starter, the reference, and the first wrong answer that it takes a simulation to catch, or else the first one. */
+function sampleOf(cases: readonly VerifyCase[]): VerifyCase[] {
+  const catcherOf = ({ expectation }: VerifyCase): string | null =>
+    expectation.kind === 'caught' ? expectation.by : null;
+  const wrong = cases.find((each) => catcherOf(each)?.startsWith('s')) ?? cases.find(catcherOf);
+  return cases.filter((each) => each.name === STARTER || each.name === REFERENCE_ANSWER || each === wrong);
 }
 
 /** The checks that need no run. */
