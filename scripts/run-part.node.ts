@@ -16,8 +16,6 @@ export interface PartResult {
   readonly seconds: number;
   /** Null on systems other than Linux. */
   readonly cpuSeconds: number | null;
-  /** The test files of the Vitest part. */
-  readonly files: VitestOutcome['files'];
 }
 
 const project = fileURLToPath(new URL('..', import.meta.url));
@@ -25,6 +23,7 @@ const REPORTERS = [
   '--reporter=default',
   '--reporter=./chapters/testing/harness/outcome-reporter.node.ts',
   '--reporter=./chapters/testing/harness/coverage-reporter.node.ts',
+  '--reporter=./chapters/testing/harness/cpu-reporter.node.ts',
 ];
 const TAIL_CHARACTERS = 3000;
 /** A process that the part left running may hold its output open forever. */
@@ -37,7 +36,7 @@ export async function runPart(part: TestPart): Promise<PartResult> {
   return { part, ...outcome, seconds: (performance.now() - startedMs) / 1000, cpuSeconds: cpuSecondsOfLastPart() };
 }
 
-type Outcome = Pick<PartResult, 'counts' | 'failures' | 'files'>;
+type Outcome = Pick<PartResult, 'counts' | 'failures'>;
 
 let accountedCpuSeconds = 0;
 
@@ -61,7 +60,6 @@ async function runCheck(part: TestPart): Promise<Outcome> {
   return {
     counts: countsFromExitCode(exitCode),
     failures: exitCode === 0 ? [] : [`${name}, which ended with\n${tail}`],
-    files: [],
   };
 }
 
@@ -73,7 +71,6 @@ async function runVitest(part: TestPart): Promise<Outcome> {
   return {
     counts: countsFromVitest(outcome, exitCode),
     failures: outcome?.failures ?? [],
-    files: outcome?.files ?? [],
   };
 }
 

@@ -72,7 +72,7 @@ export const testParts: readonly TestPart[] = [
     name: 'site',
     description: "the site's types, build and browser tests",
     command: 'tsx',
-    args: ['scripts/site.node.ts', 'test'],
+    args: ['scripts/site/main.node.ts', 'test'],
     isLong: true,
   },
   {

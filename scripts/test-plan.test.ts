@@ -5,11 +5,12 @@ import { testParts, VITEST } from './test-parts.js';
 import { selectPlan, stagesOf, type TestPlan } from './test-plan.js';
 
 const namesOf = ({ parts }: TestPlan): string[] => parts.map(({ name }) => name);
+const wholeParts = testParts.filter(({ isPiece }) => !isPiece);
 const argsOf = ({ parts }: TestPlan, part: string) => parts.find(({ name }) => name === part)?.args;
 
 test('the quick plan lists everything that it omits, and the command that runs it', () => {
   const plan = selectPlan({});
-  const missing = testParts.filter(({ name }) => !namesOf(plan).includes(name));
+  const missing = wholeParts.filter(({ name }) => !namesOf(plan).includes(name));
   expect(missing.map(({ name }) => name)).toEqual(['site', 'faults', 'operations', 'answers', 'bugs']);
   for (const { description } of missing) expect(plan.omitted?.descriptions).toContain(description);
   for (const [subject, globs] of Object.entries(longTests)) {
@@ -26,14 +27,15 @@ test('the quick plan lists everything that it omits, and the command that runs i
 });
 
 test.each([
-  [{ all: true }, ['--no-cache', '--quick'], 'npm run test:exhaustive'],
-  [{ exhaustive: true }, ['--no-cache'], undefined],
-])('%o runs every part and every lab, with no cache or retries', (options, flags, nextCommand) => {
+  [{ all: true }, ['--no-cache', '--quick', '--sample'], 'zoowalk', 'npm run test:exhaustive'],
+  [{ exhaustive: true }, ['--no-cache'], undefined, undefined],
+])('%o runs every part and every lab, with no cache or retries', (options, flags, servers, nextCommand) => {
   const plan = selectPlan(options);
-  expect(namesOf(plan)).toEqual(testParts.map(({ name }) => name));
+  expect(namesOf(plan)).toEqual(wholeParts.map(({ name }) => name));
   expect(plan.includesPeerTests).toBe(true);
   expect(argsOf(plan, 'answers')).toEqual(['run', '--silent', 'labs:verify', '--', ...flags]);
   expect(argsOf(plan, VITEST)).toEqual(['run']);
+  expect(plan.parts.find(({ name }) => name === VITEST)?.env?.ZOOWALK_SERVERS).toBe(servers);
   expect(plan.omitted?.command).toBe(nextCommand);
 });
 
@@ -48,6 +50,7 @@ test('named parts run in full, and nothing else runs', () => {
   expect(namesOf(plan)).toEqual([VITEST]);
   expect(argsOf(plan, VITEST)).toEqual(['run', '12-request', '02-watch']);
   expect(plan.includesPeerTests).toBe(true);
+  expect(namesOf(selectPlan({ exhaustive: true, only: ['apache'] }))).toEqual(['apache']);
   expect(argsOf(selectPlan({ only: ['answers'] }), 'answers')?.at(-1)).toBe('--');
 });
 

@@ -10,7 +10,6 @@ import { type PlanOptions, selectPlan, stagesOf, type TestPlan } from './test-pl
 
 /** Limits each failure in the summary, so that one cannot push the others off the screen. */
 const MAX_FAILURE_LINES = 40;
-const SLOWEST_FILE_COUNT = 10;
 const partNames = testParts.map((part) => part.name);
 const PART_ALIASES: ReadonlyMap<string, string> = new Map([['floors', 'layers']]);
 
@@ -63,7 +62,6 @@ async function runPlan({ parts, includesPeerTests, omitted }: TestPlan): Promise
 
   // Repeat the failures, which later output has buried.
   for (const failure of results.flatMap(({ failures }) => failures)) console.log(`\nfailed: ${truncateLines(failure)}`);
-  printSlowestFiles(results.flatMap(({ files }) => files));
   console.log('');
   for (const { part, counts, seconds, cpuSeconds } of results) {
     const cpu = cpuSeconds === null ? '' : ` (CPU ${cpuSeconds.toFixed(0)} s)`;
@@ -92,14 +90,6 @@ async function runInParallel(parts: readonly TestPart[]): Promise<PartResult[]> 
   };
   await Promise.all(Array.from({ length: availableParallelism() }, work));
   return results;
-}
-
-function printSlowestFiles(files: PartResult['files']): void {
-  if (files.length <= SLOWEST_FILE_COUNT) return;
-  console.log('\nThe most CPU time went to these files (coverage/outcome.json lists all):');
-  for (const { path, cpuSeconds } of files.slice(0, SLOWEST_FILE_COUNT)) {
-    console.log(`${cpuSeconds.toFixed(1).padStart(6)} s  ${path}`);
-  }
 }
 
 function truncateLines(text: string): string {

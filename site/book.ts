@@ -159,8 +159,15 @@ export const guides: Readonly<Record<string, string>> = {
   '/recipes': 'site/recipes.md',
 };
 
-/** TypeDoc's output directory, which is not committed. */
-export const apiDirectory = 'site/api';
+/** Tests, and code that no chapter explains to its readers. */
+const UNDOCUMENTED =
+  /\.test\.ts$|\/testing\/|^chapters\/([^/]+\/(scenarios|simulation|example)|simulator\/(cluster|player)|commands\/shell)\//;
+
+/** The URL path of a source file's API page, or null if it has none. */
+export function apiUrl(path: string): string | null {
+  const module = /^chapters\/(.+\/.+)\.ts$/.exec(path)?.[1];
+  return module === undefined || UNDOCUMENTED.test(path) ? null : `/api/${module}`;
+}
 
 /** The URL path of a page in site/: its path there, unless `guides` gives it another. */
 export const sitePageUrl = (page: string): string =>
@@ -183,7 +190,7 @@ function pathExists(path: string): boolean {
   return existsSync(join(project, path));
 }
 
-/** Returns all Markdown pages relative to the project root, with a glob for the generated ones. */
+/** Returns all Markdown pages relative to the project root. */
 export function allPages(): string[] {
   return [
     eveningPage,
@@ -197,7 +204,6 @@ export function allPages(): string[] {
     ...manual,
     ...labs.map(({ page }) => page),
     ...Object.values(guides),
-    `${apiDirectory}/**/*.md`,
   ];
 }
 

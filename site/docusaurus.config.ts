@@ -1,38 +1,34 @@
 /**
- * The Docusaurus configuration. The site consists of the chapters and labs, read in place, the TypeDoc API reference,
- * and a few standalone pages.
+ * The Docusaurus configuration. The site consists of the chapters and labs, read in place, and a few standalone
+ * pages. The programs in generate/ add the source pages, the API pages and the downloads afterward.
  *
  * A single docs plugin instance, rooted at the project directory, handles all Markdown pages so that they can link to
  * each other by file path. book.ts lists them.
  */
 import type { Config } from '@docusaurus/types';
-import { baseUrl, siteUrl } from './address';
+import { baseUrl, siteUrl } from '../scripts/site/address.node';
 import { apiTopics } from './api-topics.mjs';
 import { allPages, chapters, chapterUrl, eveningPage, guides, labs, manual, sitePageUrl } from './book';
 import { darkCodeTheme, lightCodeTheme } from './code-theme';
 import { frontMatterOf } from './front-matter';
-import api from './plugins/api';
+import headStart from './plugins/head-start';
 import labEditor from './plugins/lab-editor';
-import linkCheck from './plugins/link-check';
 import readingRoutes from './plugins/reading-routes';
-import redirects from './plugins/redirects';
 import referencePages from './plugins/reference-pages';
-import remarkApiAnchors from './plugins/remark-api-anchors';
 import remarkChapterFooter from './plugins/remark-chapter-footer';
 import remarkChapters from './plugins/remark-chapters';
 import remarkDiagrams from './plugins/remark-diagrams';
 import remarkFacts from './plugins/remark-facts';
 import remarkGlossary from './plugins/remark-glossary';
+import remarkProgress from './plugins/remark-progress';
+import remarkSections from './plugins/remark-sections';
 import remarkSimulations from './plugins/remark-simulations';
 import remarkSnippets from './plugins/remark-snippets';
 import remarkSourceLinks from './plugins/remark-source-links';
 import remarkTours from './plugins/remark-tours';
 import remarkTraces from './plugins/remark-traces';
 import searchIndex from './plugins/search-index';
-import sources from './plugins/sources';
-import stepCode from './plugins/step-code';
 import storyPages from './plugins/story-pages';
-import traces from './plugins/traces';
 import webpack from './plugins/webpack';
 import { editUrl, repositoryUrl } from './repository';
 import { hideAnswersScript } from './src/hide-answers';
@@ -50,8 +46,13 @@ const config: Config = {
   favicon: 'img/favicon.svg',
   // Emit each page as a directory with an index.html, which any web server can serve.
   trailingSlash: true,
-  onBrokenLinks: 'throw',
-  onBrokenAnchors: 'throw',
+  // generate/link-check.ts checks both, and knows the pages that Docusaurus does not.
+  onBrokenLinks: 'ignore',
+  onBrokenAnchors: 'ignore',
+  staticDirectories: [
+    'static',
+    ...(process.env.ZOOWALK_SITE_GENERATED_DIR ? [process.env.ZOOWALK_SITE_GENERATED_DIR] : []),
+  ],
   onDuplicateRoutes: 'throw',
   i18n: { defaultLocale: 'en', locales: ['en'] },
   markdown: {
@@ -64,10 +65,10 @@ const config: Config = {
     },
   },
   headTags: [{ tagName: 'script', attributes: {}, innerHTML: hideAnswersScript }],
-  clientModules: ['./src/highlight-anchor.ts'],
+  clientModules: ['./src/highlight-anchor.ts', './src/empty-root.ts'],
   customFields: { searchRanks: searchRanks() },
   plugins: [
-    api,
+    headStart,
     [
       '@docusaurus/plugin-content-docs',
       {
@@ -78,7 +79,7 @@ const config: Config = {
         sidebarPath: './sidebars.ts',
         breadcrumbs: true,
         admonitions: { keywords: ['learn', 'zoowalk'], extendDefaults: true },
-        editUrl: ({ docPath }: { docPath: string }) => (docPath.startsWith('site/api/') ? undefined : editUrl(docPath)),
+        editUrl: ({ docPath }: { docPath: string }) => editUrl(docPath),
         beforeDefaultRemarkPlugins: [
           remarkSimulations,
           remarkTraces,
@@ -90,8 +91,8 @@ const config: Config = {
           remarkGlossary,
           remarkTours,
           remarkChapterFooter,
-          remarkApiAnchors,
         ],
+        remarkPlugins: [remarkSections, remarkProgress],
       },
     ],
     '@docusaurus/plugin-content-pages',
@@ -100,11 +101,6 @@ const config: Config = {
     storyPages,
     labEditor,
     searchIndex,
-    sources,
-    redirects,
-    linkCheck,
-    stepCode,
-    traces,
     webpack,
   ],
   themes: [

@@ -13,7 +13,6 @@ type FrontMatter = Readonly<Record<string, unknown>>;
 export function frontMatterOf(filePath: string, content: string, declared: FrontMatter): Record<string, unknown> {
   const path = projectPath(filePath);
   const chapter = chapterOf(path);
-  if (path.startsWith('site/api/')) return { ...apiFrontMatter(path), ...declared };
   if (path === eveningPage) return { slug: sitePageUrl(path), step: EVENING, ...declared };
   if (path.startsWith('site/')) return { slug: sitePageUrl(path), ...declared };
   if (path === labsPage) return { slug: '/labs', sidebar_label: 'How a lab works', ...declared };
@@ -45,14 +44,7 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
   };
 }
 
-function apiFrontMatter(path: string): Record<string, unknown> {
-  const name = path.slice('site/api/'.length).replace(/\.md$/, '');
-  if (name === 'index') return { slug: '/api', title: 'API', custom_edit_url: null };
-  if (name === 'zoowalk') return { slug: '/api/zoowalk', sidebar_label: 'The zoowalk package', custom_edit_url: null };
-  return { slug: `/api/${name}`, sidebar_label: basename(name), custom_edit_url: null, toc_max_heading_level: 3 };
-}
-
 /** Returns the first heading, without Markdown formatting. */
-function headingOf(content: string): string | undefined {
+export function headingOf(content: string): string | undefined {
   return /^#\s+(.+)$/m.exec(content)?.[1]?.replace(/[`*]/g, '').trim();
 }

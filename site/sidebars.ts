@@ -1,9 +1,5 @@
-import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import type { SidebarsConfig } from '@docusaurus/plugin-content-docs';
-import { apiTopics } from './api-topics.mjs';
 import {
-  apiDirectory,
   appendices,
   bugsPage,
   chapters,
@@ -14,7 +10,6 @@ import {
   manual,
   pageId,
   parts,
-  project,
   routesPage,
   teachersPage,
 } from './book';
@@ -37,47 +32,12 @@ const facts = chapters.flatMap(({ facts: page, number, label }) =>
   page === null ? [] : [{ type: 'doc' as const, id: pageId(page), label: `${number} ${label}` }],
 );
 
-const packageItem = {
-  type: 'category' as const,
-  label: 'The zoowalk package',
-  link: { type: 'doc' as const, id: `${apiDirectory}/zoowalk` },
-  collapsed: true,
-  items: apiTopics.map(({ slug, title }) => ({
-    type: 'doc' as const,
-    id: `${apiDirectory}/zoowalk/${slug}`,
-    label: title,
-  })),
-};
-
-/** Builds the API sidebar. TypeDoc writes one page per file and one directory per chapter. */
-function apiItems() {
-  const root = join(project, apiDirectory);
-  const folders = existsSync(root) ? readdirSync(root, { withFileTypes: true }) : [];
-  const pagesIn = (folder: string): string[] =>
-    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.md'))
-      .map((name) => name.replaceAll('\\', '/'))
-      .sort();
-  return [
-    ...Object.values(guides).map((page) => ({ type: 'doc' as const, id: pageId(page) })),
-    packageItem,
-    { type: 'doc' as const, id: `${apiDirectory}/index`, label: 'All files' },
-    ...folders
-      .filter((entry) => entry.isDirectory() && entry.name !== 'zoowalk')
-      .map((entry) => entry.name)
-      .sort()
-      .map((folder) => ({
-        type: 'category' as const,
-        label: chapters.find((chapter) => chapter.folder === folder)?.folder ?? folder,
-        collapsed: true,
-        items: pagesIn(folder).map((name) => ({
-          type: 'doc' as const,
-          id: `${apiDirectory}/${folder}/${pageId(name)}`,
-          label: pageId(name),
-        })),
-      })),
-  ];
-}
+/** The API pages are not Docusaurus's, and have a longer sidebar that begins with this one (generate/api-navigation.ts). */
+const api = [
+  ...Object.values(guides).map((page) => ({ type: 'doc' as const, id: pageId(page) })),
+  { type: 'link' as const, label: 'The zoowalk package', href: '/api/zoowalk' },
+  { type: 'link' as const, label: 'All files', href: '/api' },
+];
 
 const sidebars: SidebarsConfig = {
   book: [pageId(eveningPage), pageId(routesPage), ...book, ...appendices.map(pageId)],
@@ -89,7 +49,7 @@ const sidebars: SidebarsConfig = {
   ],
   operations: manual.map(pageId),
   facts,
-  api: apiItems(),
+  api,
 };
 
 export default sidebars;

@@ -1,6 +1,6 @@
 /**
  * Prints, as JSON, the traces that the given pages play. The site's build runs it in a process of its own
- * (site/plugins/traces.ts), because Docusaurus's module loader cannot resolve the scenarios' imports.
+ * (site/generate/traces.ts), because Docusaurus's module loader cannot resolve the scenarios' imports.
  */
 import { readFileSync } from 'node:fs';
 import { loadScenario, loadTrace, scenarioNames } from './catalog.node.js';

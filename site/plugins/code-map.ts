@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
-import { project } from '../book';
+import { codeFolders, project } from '../book';
 import { nameOf, parseSource, tagValues } from './source-symbols';
 
 export interface CodeFile {
@@ -42,6 +42,10 @@ export function chapterFiles(folder: string): readonly CodeFile[] {
   return files;
 }
 
+/** The paths of all the files that the site shows code from, without the tests. */
+export const codePaths = (): string[] =>
+  codeFolders.flatMap(chapterFiles).flatMap(({ path, isTest }) => (isTest ? [] : [path]));
+
 /**
  * Orders a chapter's files for a reader: the lesson at the top of the folder before the subfolders, and within each, by first
  * mention in the chapter's text. Files that the text does not mention keep their order and come last.
@@ -57,17 +61,20 @@ export function inReadingOrder<File extends { readonly name: string }>(files: re
 }
 
 function readCodeFile(root: string, folder: string, name: string): CodeFile {
+  const path = `chapters/${folder}/${name}`;
   const text = readFileSync(join(root, name), 'utf8');
-  const source = parseSource(name, text);
-  const headerComment = headerCommentOf(source);
+  const headerComment = headerCommentOf(text);
+  // Parsing is slow, and most files have no tag below their header.
+  const hasTaggedDeclarations = text.includes('@apache', headerComment === null ? 0 : text.indexOf('*/'));
+  const statements = hasTaggedDeclarations ? parseSource(path, text).statements : [];
   const fileTags =
     headerComment === null ? [] : [...headerComment.matchAll(/@apache ([^\n]+)/g)].map((match) => match[1] ?? '');
   const counterparts = [
     ...fileTags.flatMap(splitNames).map((apache) => ({ symbol: null, apache })),
-    ...source.statements.flatMap((statement) => counterpartsOf(statement, null)),
+    ...statements.flatMap((statement) => counterpartsOf(statement, null)),
   ];
   return {
-    path: `chapters/${folder}/${name}`,
+    path,
     name,
     summary: firstSentence(headerComment ?? ''),
     counterparts: counterparts.filter((counterpart, index) => {
@@ -98,9 +105,9 @@ const splitNames = (list: string): string[] =>
     .filter((name) => name !== '');
 
 /** Returns the text of the file's header comment, without delimiters. */
-export function headerCommentOf(source: ts.SourceFile): string | null {
-  const range = ts.getLeadingCommentRanges(source.text, 0)?.[0];
-  const text = range === undefined ? '' : source.text.slice(range.pos, range.end);
+function headerCommentOf(source: string): string | null {
+  const range = ts.getLeadingCommentRanges(source, 0)?.[0];
+  const text = range === undefined ? '' : source.slice(range.pos, range.end);
   if (!text.startsWith('/**')) return null;
   return text
     .replace(/^\/\*\*|\*\/$/g, '')

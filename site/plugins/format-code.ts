@@ -3,7 +3,7 @@
  * the code, and comment lines are joined into paragraphs so that the browser can wrap them.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { project } from '../book';
@@ -14,32 +14,32 @@ const COLUMNS = 78;
 /** Formatted text, keyed by the original file contents. */
 const formatted = new Map<string, string>();
 
-/** @param text the contents of a chapter file */
+/** @param text the contents of a TypeScript file */
 export function formatForBook(text: string): string {
-  // Running the formatter once for all files is faster than once per cited file.
-  if (!formatted.has(text)) formatChapters();
+  formatAhead([text]);
   return formatted.get(text) ?? text;
 }
 
-function formatChapters(): void {
-  const chapters = join(project, 'chapters');
-  const copy = mkdtempSync(join(tmpdir(), 'zoowalk-site-'));
+/** Prepares `formatForBook` for these texts. Running the formatter once for all is much faster than once for each. */
+export function formatAhead(texts: readonly string[]): void {
+  const missing = [...new Set(texts)].filter((text) => !formatted.has(text));
+  if (missing.length === 0) return;
+  const directory = mkdtempSync(join(tmpdir(), 'zoowalk-site-'));
+  const fileOf = (index: number): string => join(directory, `${index}.ts`);
   try {
-    cpSync(chapters, copy, { recursive: true });
+    for (const [index, text] of missing.entries()) writeFileSync(fileOf(index), text);
     const { formatter, javascript } = JSON.parse(readFileSync(join(project, 'biome.json'), 'utf8'));
     const config = { formatter: { ...formatter, lineWidth: COLUMNS }, javascript };
-    writeFileSync(join(copy, 'biome.json'), JSON.stringify(config));
+    writeFileSync(join(directory, 'biome.json'), JSON.stringify(config));
     const biome = join(project, 'node_modules/@biomejs/biome/bin/biome');
     execFileSync(process.execPath, [biome, 'format', '--write', '.'], {
-      cwd: copy,
+      cwd: directory,
       stdio: ['ignore', 'ignore', 'inherit'],
     });
-    for (const name of readdirSync(chapters, { recursive: true, encoding: 'utf8' })) {
-      if (!name.endsWith('.ts')) continue;
-      formatted.set(readFileSync(join(chapters, name), 'utf8'), joinComments(readFileSync(join(copy, name), 'utf8')));
-    }
+    for (const [index, text] of missing.entries())
+      formatted.set(text, joinComments(readFileSync(fileOf(index), 'utf8')));
   } finally {
-    rmSync(copy, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 

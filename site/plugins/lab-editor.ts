@@ -1,15 +1,11 @@
 /** Adds a page for each lab on which a reader edits the starter, and grades and simulates it in the browser. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LoadContext, Plugin } from '@docusaurus/types';
+import type { Plugin } from '@docusaurus/types';
 import type { LabManifest } from '../../labs/runner/manifest';
-import { routePath } from '../address';
-import { chapterUrl, labEditorUrl, labUrl, project } from '../book';
+import { routePath } from '../../scripts/site/address.node';
+import { chapterUrl, labEditorUrl, labs, labUrl, project } from '../book';
 import type { LabProgram, Modules } from '../src/lab/runtime/library';
-import { ModuleLoader } from '../src/lab/runtime/module-loader';
-import { bundleCompiler } from './lab-compiler';
-import { compileLibrary, type Library } from './lab-library';
-import { renameIndex } from './lab-migration';
 import { type ScenarioFlag, scenarioFlagOf } from './remark-simulations';
 import { namesVersion } from './renames';
 
@@ -23,42 +19,27 @@ export interface LabData extends LabProgram {
   readonly simulations: readonly { readonly scenario: string; readonly flag: ScenarioFlag | null }[];
 }
 
-const NAME = 'zoowalk-lab-editor';
-/** The data that is downloaded on demand. Code gets the URL of NAME.json from the alias `@NAME`. */
-const DOWNLOADS = ['lab-library', 'lab-renames', 'lab-compiler'];
-
-export default function labEditor({ generatedFilesDir }: LoadContext): Plugin {
+export default function labEditor(): Plugin {
   return {
-    name: NAME,
+    name: 'zoowalk-lab-editor',
     async contentLoaded({ actions: { addRoute, createData } }) {
-      const library = await compileLibrary();
-      await createData('lab-library.json', JSON.stringify(library.shared));
-      await createData('lab-renames.json', JSON.stringify(renameIndex()));
-      await createData('lab-compiler.json', JSON.stringify(await bundleCompiler()));
-      for (const folder of library.labs.keys()) {
-        const data = await createData(`${folder}.json`, JSON.stringify(labData(library, folder)));
+      for (const { folder } of labs) {
+        const data = await createData(`${folder}.json`, JSON.stringify(await labData(folder)));
         const path = routePath(labEditorUrl(folder));
         addRoute({ path, component: '@site/src/lab/LabPage.tsx', modules: { data }, exact: true });
       }
     },
-    configureWebpack: () => ({
-      resolve: {
-        alias: Object.fromEntries(
-          DOWNLOADS.map((name) => [`@${name}`, join(generatedFilesDir, NAME, 'default', `${name}.json`)]),
-        ),
-      },
-    }),
   };
 }
 
-export function labData({ shared, labs }: Library, folder: string): LabData {
-  const modules = labs.get(folder) ?? {};
-  const loader = new ModuleLoader({ ...shared, ...modules });
-  const manifest = loader.require<{ default: LabManifest }>(`labs/${folder}/lab.js`).default;
+export const manifestOf = async (folder: string): Promise<LabManifest> =>
+  (await import(join(project, 'labs', folder, 'lab.ts'))).default;
+
+export async function labData(folder: string): Promise<LabData> {
+  const manifest = await manifestOf(folder);
   return {
     folder,
     manifest,
-    modules,
     directories: Object.fromEntries((manifest.dataDirectories ?? []).map((name) => [name, readDirectory(name)])),
     starter: readText('labs', folder, 'starter', manifest.file),
     reference: readText('chapters', folder, manifest.file),

@@ -1,7 +1,7 @@
 /** Finds the files and folders that pages link to, other than pages. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
-import { allPages, apiDirectory, project } from '../book';
+import { allPages, project } from '../book';
 
 const pages: ReadonlySet<string> = new Set(allPages());
 
@@ -16,15 +16,14 @@ export function linkedFile(page: string, url: string): string | null {
   if (/^([a-z][a-z\d+.-]*:|[/#?]|$)/i.test(url)) return null;
   const file = url.replace(/[?#].*/, '').replaceAll('%20', ' ');
   const path = posix.join(posix.dirname(page), file).replace(/\/$/, '');
-  return pages.has(path) || (path.startsWith(`${apiDirectory}/`) && path.endsWith('.md')) ? null : path;
+  return pages.has(path) ? null : path;
 }
 
 export const isInProject = (path: string): boolean => !/^\.\.?(\/|$)/.test(path) && existsSync(join(project, path));
 
-/** Routes are added before any page is parsed, so this searches the text. A match that is not a link only adds a page. */
+/** This searches the text, which is much faster than parsing it. A match that is not a link only adds a page. */
 export function allLinkedFiles(): string[] {
   return [...pages]
-    .filter((page) => !page.startsWith(`${apiDirectory}/`))
     .flatMap((page) => {
       const links = readFileSync(join(project, page), 'utf8').matchAll(LINK_URL);
       return Array.from(links, ([, inline, defined]) => linkedFile(page, inline ?? defined ?? ''));

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
-import type { LabManifest } from '../../labs/runner/manifest';
 import { type Chapter, chapters, chapterUrl, eveningPage, type Lab, labs, labUrl, project, sitePageUrl } from '../book';
 import { readingRoutes } from '../reading-routes';
 import { EVENING, labStep, ROUTES_PLUGIN, type RoutesData, type Step } from '../src/routes/steps';
+import { manifestOf } from './lab-editor';
 import { readingMinutes } from './reading-time';
 
 export default function readingRoutesPlugin(): Plugin {
@@ -34,7 +34,7 @@ function stepOfChapter({ number, label, folder, page, prerequisites }: Chapter):
 }
 
 async function stepOfLab({ number, folder }: Lab): Promise<Step> {
-  const { title, effortMinutes, after }: LabManifest = (await import(join(project, 'labs', folder, 'lab.ts'))).default;
+  const { title, effortMinutes, after } = await manifestOf(folder);
   return {
     id: labStep(number),
     title: `Lab ${number}: ${title}`,

@@ -1,10 +1,13 @@
-/** Generates the start page and the reference pages: the Apache class map (from `@apache` tags), the glossary and the benchmarks. */
+/**
+ * Generates the start page and the reference pages: the Apache class map (from `@apache` tags), the glossary and the benchmarks.
+ * It also adds the routes of the viewer for source and API pages.
+ */
 import type { Plugin } from '@docusaurus/types';
 import { readFacts } from '../../chapters/testing/harness/facts.node';
-import { routePath } from '../address';
+import { routePath } from '../../scripts/site/address.node';
 import { chapterOf, chapters, chapterUrl, codeFolders } from '../book';
 import { glossary, termId } from '../glossary';
-import { sourceUrl } from '../repository';
+import { repositoryUrl, sourceUrl } from '../repository';
 import { benchmarksData } from './benchmarks';
 import { chapterFiles } from './code-map';
 import { type StoryCard, storyCards } from './story-pages';
@@ -56,6 +59,9 @@ export default function referencePages(): Plugin {
       await add('/ours-and-apaches', 'OursAndApaches', counterpartRows());
       await add('/glossary', 'Glossary', glossaryRows());
       await add('/benchmarks', 'Benchmarks', benchmarksData());
+      for (const path of ['/api', ...(repositoryUrl === null ? ['/source'] : [])]) {
+        addRoute({ path: routePath(path), component: '@site/src/reference/viewer/index.tsx', exact: false });
+      }
     },
   };
 }

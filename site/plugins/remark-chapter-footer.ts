@@ -1,10 +1,8 @@
 /** Generates each chapter's footer: its files, their Apache ZooKeeper counterparts, and links to its facts and labs. */
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
 import { readFacts } from '../../chapters/testing/harness/facts.node';
-import { apiDirectory, chapterOf, chapterUrl, labs, labUrl, project, projectPath } from '../book';
+import { apiUrl, chapterOf, chapterUrl, labs, labUrl, projectPath } from '../book';
 import { sourceUrl } from '../repository';
 import { chapterFiles, inReadingOrder } from './code-map';
 import { element } from './element';
@@ -36,7 +34,7 @@ export default function remarkChapterFooter() {
         .map(({ name, path: file, summary, counterparts }) => ({
           name,
           href: sourceUrl(file),
-          api: apiUrl(chapter.folder, name),
+          api: apiUrl(file),
           summary,
           apache: counterparts.map(({ apache }) => apache),
         })),
@@ -56,10 +54,4 @@ export default function remarkChapterFooter() {
       element('chapter-foot', { 'data-foot': JSON.stringify(data) }),
     );
   };
-}
-
-/** Returns null for files that TypeDoc omits. */
-function apiUrl(folder: string, name: string): string | null {
-  const page = `${folder}/${name.replace(/\.ts$/, '')}`;
-  return existsSync(join(project, apiDirectory, `${page}.md`)) ? `/api/${page}` : null;
 }

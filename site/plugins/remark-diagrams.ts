@@ -2,7 +2,9 @@
 import type { Code, Parent, Root } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
+import { projectPath } from '../book';
 import { locatedError } from './citation';
+import { deferredFileOf, diagramsIn } from './diagrams/deferred';
 import { renderDiagram } from './diagrams/render';
 import { element } from './element';
 
@@ -12,13 +14,18 @@ export default function remarkDiagrams() {
     visit(tree, 'code', (fence, _index, parent) => {
       if (fence.lang === 'mermaid' && parent !== undefined) fences.push({ fence, parent });
     });
+    const file = deferredFileOf(projectPath(page.path));
+    const found = diagramsIn(String(page.value));
     for (const [index, { fence, parent }] of fences.entries()) {
-      const number = String(index + 1);
-      const svg = await renderDiagram(fence.value, `diagram-${number}`).catch((error: Error) => {
-        throw locatedError(page, fence, `Mermaid cannot draw the diagram that starts here. ${error.message}`);
-      });
-      const diagram = element('svg-diagram', { 'data-svg': svg, 'data-number': number });
-      parent.children[parent.children.indexOf(fence)] = diagram;
+      const draw = (): Promise<string> =>
+        renderDiagram(fence.value, index + 1).catch((error: Error) => {
+          throw locatedError(page, fence, `Mermaid cannot draw the diagram that starts here. ${error.message}`);
+        });
+      const number = { 'data-number': String(index + 1) };
+      parent.children[parent.children.indexOf(fence)] =
+        file !== null && found[index] === fence.value
+          ? element('deferred-diagram', { ...number, 'data-file': file })
+          : element('svg-diagram', { ...number, 'data-svg': await draw() });
     }
   };
 }

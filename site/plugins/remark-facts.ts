@@ -7,27 +7,34 @@ import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
 import { type Fact, readFacts } from '../../chapters/testing/harness/facts.node';
 import { chapterUrl, projectPath } from '../book';
+import { atLocation } from './citation';
 import { element } from './element';
 import { replaceInText } from './replace-in-text';
 
-const ID = /\b[A-Z]{2,4}-\d+\b/g;
+export const FACT_ID: RegExp = /\b[A-Z]{2,4}-\d+\b/g;
 
 export default function remarkFacts() {
   return (tree: Root, page: VFile): void => {
-    const facts = allFacts();
-    const path = projectPath(page.path);
-    if (path.endsWith('/facts.md')) anchorRows(tree, facts);
-    replaceInText(tree, ID, SKIPPED_NODE_TYPES, ([id], { position }) => {
-      const fact = facts.get(id);
-      if (fact === undefined) {
-        if (prefixes.has(prefixOf(id))) throw new Error(`${path}, line ${position?.start.line}: unknown fact ${id}`);
-        return null;
-      }
-      const since = fact.since === '' ? '' : ` (${fact.since})`;
-      const properties = { 'data-href': factUrl(fact), 'data-text': stripMarkdown(fact.text) + since };
-      return element('fact-ref', properties, [{ type: 'text', value: id }]);
+    if (projectPath(page.path).endsWith('/facts.md')) anchorRows(tree, allFacts());
+    replaceInText(tree, FACT_ID, SKIPPED_NODE_TYPES, ([id], text) => {
+      const properties = atLocation(page, text, () => factProperties(id));
+      return properties && element('fact-ref', properties, [{ type: 'text', value: id }]);
     });
   };
+}
+
+/**
+ * The properties of a `fact-ref` element, or null if the text only looks like a fact's ID, as UTF-8 does.
+ * @throws {Error} if other facts have the ID's prefix, but none has its number
+ */
+export function factProperties(id: string): Readonly<Record<string, string>> | null {
+  const fact = allFacts().get(id);
+  if (fact === undefined) {
+    if (prefixes.has(prefixOf(id))) throw new Error(`unknown fact ${id}`);
+    return null;
+  }
+  const since = fact.since === '' ? '' : ` (${fact.since})`;
+  return { 'data-href': factUrl(fact), 'data-text': stripMarkdown(fact.text) + since };
 }
 
 /** In headings, a link would become part of the table of contents. */

@@ -1,4 +1,4 @@
-/** Tells each `<Trace>` its chapter, and fails the build on one that plugins/traces.ts has not found. */
+/** Tells each `<Trace>` its chapter, and fails the build on one that generate/traces.ts has not found. */
 import type { Root } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';

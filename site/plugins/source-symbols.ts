@@ -41,8 +41,15 @@ export function extractSymbol(source: ts.SourceFile, symbol: string): SymbolSour
   };
 }
 
+/** By text, because pages cite the same files many times. */
+const parsed = new Map<string, ts.SourceFile>();
+
 export function parseSource(fileName: string, text: string): ts.SourceFile {
-  return ts.createSourceFile(fileName, text, ts.ScriptTarget.Latest, true);
+  const cached = parsed.get(text);
+  if (cached?.fileName === fileName) return cached;
+  const source = ts.createSourceFile(fileName, text, ts.ScriptTarget.Latest, true);
+  parsed.set(text, source);
+  return source;
 }
 
 /** Returns the values of a JSDoc tag on a declaration or file header: `tagValues(node, 'apache')`. */

@@ -1,6 +1,6 @@
 /** Generates a page for each story in stories.ts and their index, and tells the Playground the kind of each scenario. */
 import type { Plugin } from '@docusaurus/types';
-import { routePath } from '../address';
+import { routePath } from '../../scripts/site/address.node';
 import { chapters, chapterUrl } from '../book';
 import { STORY_SEED, type StoryEntry, stories, storiesUrl, storyUrl } from '../stories';
 import { type ScenarioFlag, scenarioFlagOf, scenarioFlags } from './remark-simulations';

@@ -4,15 +4,22 @@
  */
 import { join } from 'node:path';
 import type { LoadContext, Plugin } from '@docusaurus/types';
+import { isLocalBuild } from '../../scripts/site/address.node';
 import { project } from '../book';
 
-const ROUTE_DATA = /\.docusaurus[\\/](registry\.js|docusaurus-plugin-content-docs[\\/]default[\\/]p[\\/].*\.json)$/;
+const POLYFILLS = { stage: false, features: { 'content-alt-text': true, 'text-decoration-shorthand': true } };
 
 export default function webpack({ siteDir }: LoadContext): Plugin {
   const packages = join(siteDir, 'node_modules');
   return {
     name: 'zoowalk-webpack',
+    // The styles need vendor prefixes, but only two of the preset's many slow polyfills.
+    configurePostCss: (options) => ({
+      ...options,
+      plugins: [[require.resolve('postcss-preset-env'), POLYFILLS]],
+    }),
     configureWebpack: ({ mode }, isServer, { currentBundler }) => {
+      if (isServer && isLocalBuild) return { entry: { main: join(siteDir, 'src/no-prerender.ts') } };
       const { NormalModuleReplacementPlugin } = currentBundler.instance;
       return {
         module: {
@@ -24,16 +31,13 @@ export default function webpack({ siteDir }: LoadContext): Plugin {
               loader: 'builtin:swc-loader',
               options: { jsc: { parser: { syntax: 'typescript' }, target: 'es2022' } },
             },
-            ...(isServer
-              ? []
-              : [{ test: ROUTE_DATA, enforce: 'pre' as const, loader: join(siteDir, 'plugins/trim-route-data.mjs') }]),
           ],
         },
         // With `[name]`, every page would download a table of all the chunks' names.
         ...(!isServer && mode === 'production'
           ? { output: { chunkFilename: 'assets/js/[id].[contenthash:8].js' } }
           : {}),
-        // Scope hoisting is slow with a thousand routes, and each of them is a single module anyway.
+        // Scope hoisting is slow, and each page is a single module anyway.
         optimization: { concatenateModules: false },
         resolve: {
           alias: { '@chapters': join(project, 'chapters') },

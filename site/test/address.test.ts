@@ -16,11 +16,11 @@ test.each([
   ['/courses/book/', '/courses/book/'],
 ])('ZOOWALK_SITE_BASE_URL=%j puts the routes under %s', async (variable, expected) => {
   vi.stubEnv('ZOOWALK_SITE_BASE_URL', variable);
-  const { baseUrl, routePath } = await import('../address.js');
+  const { baseUrl, routePath } = await import('../../scripts/site/address.node.js');
   expect([baseUrl, routePath('/'), routePath('/glossary')]).toEqual([expected, expected, `${expected}glossary`]);
 });
 
 test('an empty ZOOWALK_SITE_URL selects the local address', async () => {
   vi.stubEnv('ZOOWALK_SITE_URL', '');
-  expect((await import('../address.js')).siteUrl).toBe('http://localhost:3000');
+  expect((await import('../../scripts/site/address.node.js')).siteUrl).toBe('http://localhost:3000');
 });

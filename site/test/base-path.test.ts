@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site-test-build.node.js';
+import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
 
 /** The minifier omits quotes where it can. Markup in a listing does not match, because its `<` is escaped. */
 const HTML_URL = /<[a-z][^<>]*?\s(?:href|src|srcset|action|poster)=["']?([^\s"'>]+)/g;

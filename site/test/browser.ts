@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { type BrowserContext, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../chapters/testing/peers/peers.node.js';
-import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site-test-build.node.js';
-import { type StaticServer, serveDirectory } from './static-server.js';
+import { type StaticServer, serveDirectory } from '../../scripts/site/static-server.node.js';
+import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
 
 const axeFile = fileURLToPath(new URL('../node_modules/axe-core/axe.min.js', import.meta.url));
 
@@ -33,28 +33,35 @@ export interface Site {
 
 let sharedSite: Site | undefined;
 
-/** Declares browser tests. Without Chromium they are skipped with a notice, or fail if peers are required. */
-export function describeSite(name: string, define: (site: Site) => void): void {
+/**
+ * Declares browser tests. Without Chromium they are skipped with a notice, or fail if peers are required.
+ * @param serve starts the server for all tests of the file
+ */
+export function describeSite(name: string, define: (site: Site) => void, serve = serveTestBuild): void {
   const shouldRun = peers.chromium.isInstalled() || peersAreRequired();
   if (!shouldRun) {
     test.skip(`${name} (${peers.chromium.title} is not installed)`, () => {});
     return;
   }
-  const site = sharedSite ?? startSite();
+  const site = sharedSite ?? startSite(serve);
   sharedSite = site;
   describe(name, () => define(site));
 }
 
+async function serveTestBuild(): Promise<StaticServer> {
+  if (!existsSync(join(testBuildDirectory, 'index.html')))
+    throw new Error('site/build-test is missing: run npm run site -- test first');
+  return serveDirectory(testBuildDirectory, TEST_BASE_URL);
+}
+
 /** Starts the server and the browser before the first test of the file, and stops them after the last. */
-function startSite(): Site {
+function startSite(serve: () => Promise<StaticServer>): Site {
   let context: BrowserContext;
   let tab: Page;
   let server: StaticServer;
   beforeAll(async () => {
     assertInstalled(peers.chromium);
-    if (!existsSync(join(testBuildDirectory, 'index.html')))
-      throw new Error('site/build-test is missing: run npm run site -- test first');
-    server = await serveDirectory(testBuildDirectory, TEST_BASE_URL);
+    server = await serve();
     // Chromium cannot use its sandbox as root. It loads only our own pages.
     const args = ['--disable-gpu', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])];
     // All visits share one tab of a temporary profile: a new context costs seconds of CPU time, and has no scripts cached.

@@ -47,7 +47,7 @@ describeSite("the types in a lab's editor", (site) => {
 
   test('there is no pass while the compiler cannot be downloaded, and the next run tries again', async () => {
     await site.visit(EDITOR, {}, async (page) => {
-      const [request] = await Promise.all([page.waitForRequest(/\.json$/), page.reload()]);
+      const [request] = await Promise.all([page.waitForRequest(/lab-compiler/), page.reload()]);
       const compiler = request.url();
       // As a captive portal would answer.
       await page.route(compiler, (route) => route.fulfill({ body: '<html>' }));

@@ -151,7 +151,7 @@ describeSite('a lab in the browser', (site) => {
     const released = `import '#29-zab/compat/untyped-packets.js';\n${answer}`;
     await site.visit('/labs/29-zab/editor/', {}, async (page) => {
       const downloads = new Set<string>();
-      page.on('request', (request) => request.url().endsWith('.json') && downloads.add(request.url()));
+      page.on('request', (request) => request.url().includes('/data/') && downloads.add(request.url()));
       await page.evaluate(
         (work) => localStorage.setItem('zoowalk.lab.29-zab', work),
         JSON.stringify({ source: released, hints: { '29.1': 1 } }),
@@ -161,7 +161,7 @@ describeSite('a lab in the browser', (site) => {
 
       await page.reload();
       expect(await runChecks(page)).toMatch(/^All \d+ checks pass\.$/);
-      expect(downloads.size, 'the rename tables, the compiler and the grader').toBe(3);
+      expect(downloads.size, "the rename tables, the compiler, the grader and the lab's checks").toBe(4);
       expect(await page.locator('[data-gap="29.1"] ol > li').count()).toBe(1);
       const [download] = await Promise.all([
         page.waitForEvent('download'),
@@ -174,14 +174,14 @@ describeSite('a lab in the browser', (site) => {
   test('the grader is not downloaded until the reader runs it', async () => {
     await site.visit(EDITOR, {}, async (page) => {
       const downloads: string[] = [];
-      page.on('request', (request) => request.url().endsWith('.json') && downloads.push(request.url()));
+      page.on('request', (request) => request.url().includes('/data/') && downloads.push(request.url()));
       await page.reload();
       await page.locator('.cm-content').press('x');
       await page.locator('.cm-lintRange-error').waitFor();
       expect(new Set(downloads).size, 'the compiler').toBe(1);
       await page.keyboard.press('Backspace');
       expect(await runChecks(page)).toMatch(/^0 of \d+ checks pass\.$/);
-      expect(new Set(downloads).size, 'the compiler and the grader').toBe(2);
+      expect(new Set(downloads).size, "the compiler, the grader and the lab's checks").toBe(3);
     });
   });
 });

@@ -6,8 +6,8 @@ import { findLab, type Lab, loadLabs, projectWorkspace, readText } from '../../l
 import type { CheckSelection } from '../../labs/runner/sandbox/protocol.js';
 import { RunCollector } from '../../labs/runner/sandbox/run-collector.js';
 import { readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
-import { labData } from '../plugins/lab-editor.js';
-import { compileLibrary } from '../plugins/lab-library.js';
+import { compileLibrary } from '../generate/lab-library.js';
+import { type LabData, labData } from '../plugins/lab-editor.js';
 import { LabRuntime } from '../src/lab/runtime/lab-runtime.js';
 
 const library = await compileLibrary();
@@ -16,8 +16,10 @@ const labs = await loadLabs();
 // A starter or a wrong answer can cause an unhandled rejection. In the browser, the worker handles that.
 process.on('unhandledRejection', () => {});
 
+const pages = await Promise.all(labs.map(({ folder }) => labData(folder)));
+const dataOf = (lab: Lab) => pages[labs.indexOf(lab)] as LabData;
 const runtimeFor = (lab: Lab, source: string) =>
-  new LabRuntime({ library: library.shared, lab: labData(library, lab.folder), source });
+  new LabRuntime({ library: { ...library.shared, ...library.labs.get(lab.folder) }, lab: dataOf(lab), source });
 const referenceOf = (lab: Lab) => readText(projectWorkspace.referenceFile(lab));
 
 async function grade(lab: Lab, source: string, selection: Partial<CheckSelection> = {}) {
@@ -27,7 +29,7 @@ async function grade(lab: Lab, source: string, selection: Partial<CheckSelection
 }
 
 describe.each(labs)('lab $number', (lab) => {
-  const { starter, simulations } = labData(library, lab.folder);
+  const { starter, simulations } = dataOf(lab);
 
   test('the starter fails only on unwritten gaps, at a line that throws', async () => {
     const run = await grade(lab, starter);

@@ -4,7 +4,7 @@ import ts from 'typescript';
 import { afterAll, describe, expect, test } from 'vitest';
 import { checkTypes } from '../../labs/runner/grading/types-layer.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, readText } from '../../labs/runner/project.node.js';
-import { collectSourceFiles } from '../plugins/lab-compiler.js';
+import { collectSourceFiles } from '../generate/lab-compiler.js';
 import { LabLanguageService } from '../src/lab/types/language-service.js';
 
 const labs = await loadLabs();

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { testBuildDirectory } from '../../scripts/site-test-build.node.js';
+import { testBuildDirectory } from '../../scripts/site/test-build.node.js';
 import { chapterUrl } from '../book.js';
 import movedSections from '../moved-sections.json' with { type: 'json' };
 import { describeSite } from './browser.js';

@@ -2,7 +2,10 @@
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { isExhaustive } from '../../chapters/testing/harness/test-seed.node.js';
+import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
+import { readData } from '../generate/output.js';
 import { repositoryUrl } from '../repository.js';
+import { type ApiPage, dataNameOf } from '../src/reference/viewer/page-format.js';
 import { accessibilityProblems, describeSite, NARROW, pageReady, revealPredictions, WIDE } from './browser.js';
 
 const PAGES = [
@@ -23,7 +26,7 @@ const PAGES = [
   '/search?q=session',
 ];
 
-/** Further pages of those kinds. axe is slow, so outside the exhaustive run it checks them only on the phone. */
+/** Further pages of those kinds, for the exhaustive run. */
 const FURTHER_PAGES = [
   '/one-evening',
   '/operations/limits',
@@ -83,21 +86,20 @@ const overflowingCodeBlocks = (page: Page): Promise<(string | null)[]> =>
     );
 
 describeSite('every kind of page', (site) => {
-  for (const path of [...PAGES, ...FURTHER_PAGES]) {
-    const checksWide = isExhaustive || PAGES.includes(path);
-    test(`${path} is accessible ${checksWide ? 'in light mode, in dark mode and ' : ''}on a phone`, async () => {
+  for (const path of isExhaustive ? [...PAGES, ...FURTHER_PAGES] : PAGES) {
+    test(`${path} is accessible in light mode, in dark mode and on a phone`, async () => {
       await site.visit(path, { viewport: WIDE }, async (page) => {
         if (path.startsWith('/search')) await page.getByText(/\d+ documents found/).waitFor();
         await startSimulations(page);
         await layoutSettled(page);
-        if (checksWide) expect.soft(await accessibilityProblems(page), 'light').toEqual([]);
+        expect.soft(await accessibilityProblems(page), 'light').toEqual([]);
         expect.soft(await overflowingCodeBlocks(page), 'code').toEqual([]);
 
         await switchToDark(page);
         await layoutSettled(page);
         // The article is the same on the phone, where it is checked in dark mode.
         const excluded = isExhaustive ? [] : ['article'];
-        if (checksWide) expect.soft(await accessibilityProblems(page, excluded), 'dark').toEqual([]);
+        expect.soft(await accessibilityProblems(page, excluded), 'dark').toEqual([]);
 
         await switchToPhone(page);
         await layoutSettled(page);
@@ -163,15 +165,18 @@ describeSite('navigation', (site) => {
   test("the package's overview has an anchor for each export, which links to its declaration", async () => {
     await site.visit('/api/zoowalk/#startserver', {}, async (page) => {
       expect(await page.locator('a[data-named]').textContent()).toBe('startServer');
-      const { names, headings } = await page
+      const links = await page
         .locator('article a[id]')
-        .evaluateAll(async (links: HTMLAnchorElement[]) => {
-          const headingAt = async ({ href, hash }: HTMLAnchorElement): Promise<string | undefined> => {
-            const target = new DOMParser().parseFromString(await (await fetch(href)).text(), 'text/html');
-            return target.querySelector(`h2${hash}`)?.textContent?.replace(/\W/g, '');
-          };
-          return { names: links.map((link) => link.textContent), headings: await Promise.all(links.map(headingAt)) };
-        });
+        .evaluateAll((all: HTMLAnchorElement[]) => all.map(({ textContent, href }) => ({ textContent, href })));
+      const names = links.map(({ textContent }) => textContent);
+      const headings = links.map(({ href }) => {
+        const { pathname, hash } = new URL(href);
+        const { html } = readData<ApiPage>(testBuildDirectory, dataNameOf(pathname.slice(TEST_BASE_URL.length)));
+        return html
+          .split(`<h2 id="${hash.slice(1)}">`)[1]
+          ?.split('</h2>')[0]
+          ?.replace(/<\/?del>|\W/g, '');
+      });
       expect(names).toEqual(expect.arrayContaining(Object.keys(await import('../../chapters/index.node.js'))));
       expect(headings).toEqual(names);
     });

@@ -20,7 +20,8 @@ test('a diagram becomes the same SVG every time, with its title as its accessibl
     hName: 'svg-diagram',
     hProperties: { 'data-svg': expect.stringMatching(/^<svg [^>]*aria-labelledby.*>A write<\/title>.*leader/s) },
   });
-  expect(await transformed(diagram)).toEqual(tree);
+  // The trailing space gets past the cache of drawn diagrams.
+  expect(await transformed(`${diagram} `)).toEqual(tree);
 });
 
 test('a syntax error fails the build with the file and the line', async () => {

@@ -173,7 +173,7 @@ test('a glossary term is marked once per page, and never in headings, links or c
     '/glossary#session',
     '/glossary#zxid',
   ]);
-  expect(elements(remarkGlossary, 'A session.', 'site/api/index.md')).toEqual([]);
+  expect(elements(remarkGlossary, 'A session.', 'site/tls.md')).toEqual([]);
 });
 
 test('a panel must name an existing scenario', () => {

@@ -6,7 +6,7 @@ import { captionStep } from '../../chapters/simulator/player/captions/captions.j
 import { EnsembleRun } from '../../chapters/simulator/player/ensemble-run.js';
 import { allHandlers, type Handler } from '../../chapters/simulator/player/handlers/handler-table.js';
 import { writeRunLink } from '../../chapters/simulator/player/run-link.js';
-import { extractStepCode } from '../plugins/step-code';
+import { extractStepCode } from '../generate/step-code';
 import { HIDE_ANSWERS_KEY } from '../src/hide-answers';
 import { accessibilityProblems, describeSite, findSimulation, NARROW } from './browser.js';
 

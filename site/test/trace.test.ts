@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { loadScenario } from '../../traces/catalog.node.js';
 import type { Recording } from '../../traces/recording.js';
 import type { Step } from '../../traces/scenario.js';
-import { loadTraces } from '../plugins/traces';
+import { loadTraces } from '../generate/traces';
 import { HIDE_ANSWERS_KEY } from '../src/hide-answers';
 import { accessibilityProblems, describeSite, pageReady } from './browser.js';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site-test-build.node.js';
+import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
 import { describeSite } from './browser.js';
 
 const BUDGET_KB = 450;

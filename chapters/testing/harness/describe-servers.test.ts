@@ -46,7 +46,5 @@ test('runs the tests once per server, and attributes proofs to that server', asy
 
 test('selects one server with ZOOWALK_SERVERS', async () => {
   const { tests } = await runVitestOn(sample, { ZOOWALK_SERVERS: 'apache' });
-  expect(stateOf(tests, 'a server [zoowalk]')).toEqual([
-    'skipped: a server [zoowalk]: excluded by ZOOWALK_SERVERS=apache has a name',
-  ]);
+  expect(stateOf(tests, 'a server')).toEqual([expect.stringContaining('[apache]')]);
 });

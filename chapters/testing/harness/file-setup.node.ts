@@ -1,6 +1,8 @@
-/** Runs before each test file: seeds fast-check, and measures the file's CPU time for the outcome reporter. */
+/** Runs before each test file: seeds fast-check, and measures the file's CPU time for cpu-reporter.node.ts. */
 import fc from 'fast-check';
 import { afterAll, TestRunner } from 'vitest';
+// Imported for its augmentation of Vitest's TaskMeta.
+import type {} from '#testing/harness/cpu-reporter.node.js';
 import { testSeed } from '#testing/harness/test-seed.node.js';
 import { endedChildrenCpuSeconds } from '#testing/processes/process-stat.node.js';
 

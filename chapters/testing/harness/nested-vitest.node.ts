@@ -45,7 +45,13 @@ export async function runVitestOn(testFile: string, env: Readonly<Record<string,
       ],
       {
         cwd: project,
-        env: { ZOOWALK_SKIP_PEERS: '', ZOOWALK_FACTS_FILE: factsFile, ZOOWALK_OUTCOME_FILE: outcomeFile, ...env },
+        env: {
+          ZOOWALK_SKIP_PEERS: '',
+          ZOOWALK_SERVERS: 'zoowalk,apache',
+          ZOOWALK_FACTS_FILE: factsFile,
+          ZOOWALK_OUTCOME_FILE: outcomeFile,
+          ...env,
+        },
       },
     );
     const report = JSON.parse(readFileSync(reportFile, 'utf8')) as VitestJson;

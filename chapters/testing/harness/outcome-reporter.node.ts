@@ -1,18 +1,11 @@
 /**
- * A Vitest reporter that saves a run's outcome, so that `npm test` can summarize the failures and the slowest
- * files after all its later steps.
+ * A Vitest reporter that saves a run's outcome, so that `npm test` can summarize the failures after all its later
+ * steps.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Reporter, SerializedError, TestCase, TestModule, TestSuite } from 'vitest/node';
-
-declare module 'vitest' {
-  interface TaskMeta {
-    /** What a test file cost. On Linux, it includes the processes that the file started. */
-    cpuSeconds?: number;
-  }
-}
 
 export const outcomeFile =
   process.env.ZOOWALK_OUTCOME_FILE ?? fileURLToPath(new URL('../../../coverage/outcome.json', import.meta.url));
@@ -22,8 +15,6 @@ export interface VitestOutcome {
   readonly skipped: number;
   /** The location and errors of each failed test, hook or file. */
   readonly failures: readonly string[];
-  /** The most expensive file comes first. */
-  readonly files: readonly { readonly path: string; readonly cpuSeconds: number }[];
 }
 
 export default class OutcomeReporter implements Reporter {
@@ -44,9 +35,6 @@ export default class OutcomeReporter implements Reporter {
       passed: inState('passed').length,
       skipped: inState('skipped').length + inState('pending').length,
       failures,
-      files: modules
-        .map((module) => ({ path: fileOf(module), cpuSeconds: module.meta().cpuSeconds ?? 0 }))
-        .sort((a, b) => b.cpuSeconds - a.cpuSeconds),
     };
     mkdirSync(dirname(outcomeFile), { recursive: true });
     writeFileSync(outcomeFile, `${JSON.stringify(outcome, null, 1)}\n`);

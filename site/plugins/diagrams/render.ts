@@ -12,12 +12,20 @@ export interface RenderRequest {
 type RenderReply = { readonly svg: string } | { readonly error: string };
 
 let worker: Worker | undefined;
+const requested = new Map<string, Promise<string>>();
 
 /**
- * @param id the SVG's ID, and the prefix of the IDs inside it
+ * @param number the diagram's position in its page, which makes the IDs in the SVG unique
  * @throws Mermaid's message if the source is invalid
  */
-export async function renderDiagram(source: string, id: string): Promise<string> {
+export function renderDiagram(source: string, number: number): Promise<string> {
+  const key = `${number} ${source}`;
+  const svg = requested.get(key) ?? renderInWorker(source, `diagram-${number}`);
+  requested.set(key, svg);
+  return svg;
+}
+
+async function renderInWorker(source: string, id: string): Promise<string> {
   // The worker has no error listener: if it crashes, so does the build.
   worker ??= new Worker(join(__dirname, 'worker.mjs'));
   // Only a pending reply keeps the process alive.

@@ -9,6 +9,7 @@ import { boundingBox, FONT_SIZE_PX, labelBox, snapped } from './measure.mjs';
 
 /** A diagram stops shrinking, and scrolls instead, when its labels have this size. */
 const MIN_LABEL_PX = 11;
+const KINDS = ['flowchart', 'sequence', 'state', 'block'];
 
 const { window } = new JSDOM('', { pretendToBeVisual: true });
 Object.assign(globalThis, { window, document: window.document, CSSStyleSheet: window.CSSStyleSheet });
@@ -29,6 +30,11 @@ Object.assign(window.HTMLElement.prototype, {
 const { default: mermaid } = await import('mermaid');
 const { default: elkLayouts } = await import('@mermaid-js/layout-elk');
 mermaid.registerLayoutLoaders(elkLayouts);
+// Mermaid copies its whole configuration for every label, so the settings of other kinds of diagram are emptied.
+for (const [kind, settings] of Object.entries(mermaid.mermaidAPI.defaultConfig)) {
+  if (settings?.useMaxWidth === undefined || KINDS.includes(kind)) continue;
+  for (const key of Object.keys(settings)) delete settings[key];
+}
 mermaid.initialize({
   startOnLoad: false,
   suppressErrorRendering: true,

@@ -1,13 +1,14 @@
-/** Starts workers that run a student's code. The code of the chapters is downloaded once, when the first one is needed. */
+/** Starts workers that run a student's code. Each part of the library is downloaded once, when it is first needed. */
+import { download } from '../download';
 import type { LabProgram, Modules } from './runtime/library';
 import type { LabRequest } from './runtime/worker';
 
-let library: Promise<Modules> | null = null;
+const downloads = new Map<string, Promise<Modules>>();
 
 /** @returns a function that starts a new worker with this source */
 export async function prepareWorker(lab: LabProgram, source: string): Promise<() => Worker> {
-  library ??= downloadLibrary();
-  const request: LabRequest = { kind: 'load', library: await library, lab, source };
+  const [shared, own] = await Promise.all([downloadOnce('lab-library'), downloadOnce(`lab-checks/${lab.folder}`)]);
+  const request: LabRequest = { kind: 'load', library: { ...shared, ...own }, lab, source };
   return () => {
     const worker = new Worker(new URL('./runtime/worker.ts', import.meta.url));
     worker.postMessage(request);
@@ -15,15 +16,13 @@ export async function prepareWorker(lab: LabProgram, source: string): Promise<()
   };
 }
 
-async function downloadLibrary(): Promise<Modules> {
-  try {
-    const response = await fetch(new URL('@lab-library', import.meta.url));
-    if (!response.ok) throw new Error(`status ${response.status}`);
-    return await response.json();
-  } catch (error) {
-    library = null;
+async function downloadOnce(name: string): Promise<Modules> {
+  const modules = downloads.get(name) ?? download<Modules>(name);
+  downloads.set(name, modules);
+  return modules.catch((error: Error) => {
+    downloads.delete(name);
     throw new Error(
-      `The grader could not be downloaded (${(error as Error).message}). Check your connection, or reload the page.`,
+      `The grader could not be downloaded (${error.message}). Check your connection, or reload the page.`,
     );
-  }
+  });
 }

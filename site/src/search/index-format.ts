@@ -1,6 +1,11 @@
 /** The format of the file that plugins/search-index.ts writes and the search worker reads: an array of pages. */
 
 export const SEARCH_INDEX_FILE: string = 'search-index.json';
+/** The data file with the API pages, which are built after the book. */
+export const API_INDEX: string = 'api-index';
+
+/** A deeper heading does not begin a section. */
+export const MAX_SECTION_DEPTH: number = 3;
 
 /** A tuple, because there are thousands. The anchor is empty for the text below the page's title. */
 export type Section = readonly [heading: string, anchor: string, text: string];

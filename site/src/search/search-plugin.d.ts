@@ -1,21 +1,6 @@
 /** Type declarations for the parts of the search plugin and of lunr that we use. Neither ships any. */
 declare module '@easyops-cn/docusaurus-search-local/dist/client/*';
 
-declare module '@easyops-cn/docusaurus-search-local/dist/server/server/utils/parse.js' {
-  /** Extracts the text of a built page. Each heading down to level 3 begins a section. */
-  export function parse(
-    html: string,
-    type: 'docs',
-    url: string,
-    options: { readonly ignoreCssSelectors: readonly string[]; readonly forceIgnoreNoIndex: true },
-  ): {
-    readonly pageTitle: string;
-    readonly description: string;
-    readonly breadcrumb: readonly string[];
-    readonly sections: readonly { readonly title: string; readonly hash: string; readonly content: string }[];
-  };
-}
-
 declare module 'lunr' {
   type PipelineFunction = (token: unknown) => unknown;
   const trimmer: PipelineFunction;

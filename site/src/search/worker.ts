@@ -1,7 +1,8 @@
 /** The search plugin's worker, changed to download the site's text (plugins/search-index.ts) and index it here. */
 import { SearchWorker } from '@easyops-cn/docusaurus-search-local/dist/client/client/theme/worker.js';
 import lunr from 'lunr';
-import { type IndexedPage, SEARCH_INDEX_FILE } from './index-format';
+import { download } from '../download';
+import { API_INDEX, type IndexedPage, SEARCH_INDEX_FILE } from './index-format';
 
 /** The plugin's record of something that a search can find. */
 interface SearchDocument {
@@ -31,13 +32,31 @@ SearchWorker.prototype.lowLevelFetchIndexes = (baseUrl: string): Promise<unknown
 async function loadIndexes(baseUrl: string): Promise<unknown> {
   // The file's name has no content hash, so a cached copy must be revalidated.
   const response = await fetch(baseUrl + SEARCH_INDEX_FILE, { cache: 'no-cache' });
-  const pages: readonly IndexedPage[] = await response.json();
+  const pages: readonly IndexedPage[] = [...(await response.json()), ...(await apiPages())];
   const wrappedIndexes = documentsByType(pages, baseUrl).map((documents, type) => ({
     type,
     documents,
     index: buildIndex(documents),
   }));
   return { wrappedIndexes, zhDictionary: [] };
+}
+
+/** While `npm run site` is building the API pages, the search covers the book. The first search after that indexes both. */
+function apiPages(): Promise<readonly IndexedPage[]> {
+  return new Promise((resolve) => {
+    let wasPending = false;
+    const onPending = (): void => {
+      wasPending = true;
+      resolve([]);
+    };
+    download<IndexedPage[]>(API_INDEX, onPending).then(
+      (pages) => {
+        if (wasPending) indexes = undefined;
+        resolve(pages);
+      },
+      () => resolve([]),
+    );
+  });
 }
 
 /** Returns the documents in the order of the plugin's types: titles, headings, descriptions, keywords and texts. */

@@ -1,7 +1,6 @@
 /** Maps the elements that the remark plugins emit, and the components that pages use, to React components. */
-import useBrokenLinks from '@docusaurus/useBrokenLinks';
 import ChapterFooter from '@site/src/components/ChapterFooter';
-import Diagram from '@site/src/components/diagram';
+import Diagram, { DeferredDiagram } from '@site/src/components/diagram';
 import Hint from '@site/src/components/Hint';
 import hintStyles from '@site/src/components/hint.module.css';
 import LongName from '@site/src/components/LongName';
@@ -48,20 +47,13 @@ function Code(props: ComponentProps<'code'>): ReactNode {
   return isName ? <LongName name={children} className="inText" /> : <MDXComponents.code {...props} />;
 }
 
-/** Registers a row's ID as a link target. */
-function Row(props: ComponentProps<'tr'>): ReactNode {
-  const { collectAnchor } = useBrokenLinks();
-  if (props.id !== undefined) collectAnchor(props.id);
-  return <tr {...props} />;
-}
-
 export default {
   ...MDXComponents,
   code: Code,
   table: Table,
-  tr: Row,
   'code-snippet': Snippet,
   'svg-diagram': Diagram,
+  'deferred-diagram': DeferredDiagram,
   'fact-ref': FactRef,
   'fact-id': FactId,
   'glossary-term': GlossaryTerm,

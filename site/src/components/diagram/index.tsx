@@ -1,5 +1,6 @@
 /** Shows a diagram that plugins/remark-diagrams.ts has drawn. One that is wider than the column scrolls in its own region. */
 import { type ReactNode, useMemo, useRef } from 'react';
+import { useData } from '../../use-data';
 import styles from './diagram.module.css';
 import { useOverflow } from './use-overflow';
 import './palette.css';
@@ -26,5 +27,17 @@ export default function Diagram({ 'data-svg': svg, 'data-number': number }: Prop
         <div ref={scroller} className={styles.scroller} {...region} dangerouslySetInnerHTML={markup} />
       </div>
     </div>
+  );
+}
+
+/** Downloads a diagram that is not part of its page (plugins/diagrams/deferred.ts). */
+export function DeferredDiagram(props: { readonly 'data-file': string; readonly 'data-number': string }): ReactNode {
+  const { 'data-file': file, 'data-number': number } = props;
+  const svgs = useData<readonly string[]>(file);
+  if (typeof svgs !== 'string') return <Diagram data-svg={svgs[Number(number) - 1] ?? ''} data-number={number} />;
+  return (
+    <p role="status">
+      {svgs === 'pending' ? 'This diagram is still being drawn …' : 'The diagram did not load. Reload the page.'}
+    </p>
   );
 }

@@ -3,7 +3,8 @@ import type { NoHandlerReason } from '@chapters/simulator/player/handlers/step.j
 import { type StepHandler, stepHandlers } from '@chapters/simulator/player/handlers/step-handlers.js';
 import Link from '@docusaurus/Link';
 import { type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react';
-import type { FunctionCode, StepCodeData } from '../../../plugins/step-code';
+import type { FunctionCode, StepCodeData } from '../../../generate/step-code';
+import { download } from '../../download';
 import Snippet from '../Snippet';
 import type { ScenarioKind } from './requests';
 import styles from './step-code.module.css';
@@ -40,10 +41,7 @@ export default function StepCode({ world, scenario, choices, entries, index, sta
   const [data, setData] = useState<StepCodeData | 'loading' | 'failed'>('loading');
   useEffect(() => {
     if (!isOpen) return;
-    import('@step-code').then(
-      (module) => setData(module.default),
-      () => setData('failed'),
-    );
+    download<StepCodeData>('step-code').then(setData, () => setData('failed'));
   }, [isOpen]);
   const [first] = functions;
   return (

@@ -1,5 +1,5 @@
 import { type ReactNode, useLayoutEffect, useRef } from 'react';
-import type { StepListing, TraceCode } from '../../../plugins/traces';
+import type { StepListing, TraceCode } from '../../../generate/traces';
 import Snippet from '../Snippet';
 import stepCode from '../simulation/step-code.module.css';
 import styles from './trace.module.css';

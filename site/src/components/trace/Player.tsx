@@ -1,6 +1,6 @@
 /** Plays one trace: the lanes, the caption, the controls, and the current step in both implementations. */
 import { memo, type ReactNode, useState } from 'react';
-import type { PlayerStep, PlayerTrace } from '../../../plugins/traces';
+import type { PlayerStep, PlayerTrace } from '../../../generate/traces';
 import Controls from '../simulation/Controls';
 import shared from '../simulation/styles.module.css';
 import Tabs from '../simulation/Tabs';

@@ -1,6 +1,6 @@
 import Link from '@docusaurus/Link';
 import type { ReactNode } from 'react';
-import type { PlayerTrace } from '../../../plugins/traces';
+import type { PlayerTrace } from '../../../generate/traces';
 import LongName from '../LongName';
 import predict from '../predict.module.css';
 import Prose from './Prose';

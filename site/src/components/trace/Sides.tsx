@@ -3,7 +3,7 @@ import Link from '@docusaurus/Link';
 import type { ReactNode } from 'react';
 import type { LinkedFrame } from '../../../../traces/trace';
 import type { Values } from '../../../../traces/values';
-import type { PlayerStep } from '../../../plugins/traces';
+import type { PlayerStep } from '../../../generate/traces';
 import LongName from '../LongName';
 import Prose from './Prose';
 import styles from './sides.module.css';

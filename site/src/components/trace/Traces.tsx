@@ -1,6 +1,6 @@
 /** The frame around the player: the choice of a scenario, its setting, and the question. */
 import { type ReactNode, useId, useState } from 'react';
-import type { PlayerTrace } from '../../../plugins/traces';
+import type { PlayerTrace } from '../../../generate/traces';
 import shared from '../simulation/styles.module.css';
 import Player from './Player';
 import Prose from './Prose';

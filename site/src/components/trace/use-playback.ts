@@ -1,6 +1,6 @@
 /** A React hook for the player's position. */
 import { useMemo, useState } from 'react';
-import type { PlayerStep } from '../../../plugins/traces';
+import type { PlayerStep } from '../../../generate/traces';
 import { usePlayTimer } from '../play-timer';
 
 export interface Playback {

@@ -1,4 +1,4 @@
-/** The format in which the build (plugins/lab-compiler.ts) delivers the TypeScript compiler to a worker. */
+/** The format in which the build (generate/lab-compiler.ts) delivers the TypeScript compiler to a worker. */
 
 /** Text by absolute path. The project and the compiler's `lib.*.d.ts` files are both at the root. */
 export type SourceFiles = Readonly<Record<string, string>>;

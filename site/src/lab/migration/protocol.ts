@@ -1,4 +1,4 @@
-/** What the build (plugins/lab-migration.ts) and the page send to the worker that migrates a file. */
+/** What the build (generate/lab-migration.ts) and the page send to the worker that migrates a file. */
 import type { LabSources } from '../../../../labs/runner/migration/edition';
 import type { Renames } from '../../../../labs/runner/migration/rename-table';
 

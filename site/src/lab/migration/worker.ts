@@ -2,7 +2,8 @@
 import { addWatchEntries } from '../../../../labs/runner/migration/compat/watch-entries';
 import { possibleEditions } from '../../../../labs/runner/migration/edition';
 import { createTables } from '../../../../labs/runner/migration/rename-table';
-import { download, downloadCompiler } from '../compiler/download';
+import { download } from '../../download';
+import { downloadCompiler } from '../compiler/download';
 import type { MigrationRequest, RenameIndex } from './protocol';
 
 addEventListener('message', async ({ data }: MessageEvent<MigrationRequest>) => {
@@ -10,7 +11,7 @@ addEventListener('message', async ({ data }: MessageEvent<MigrationRequest>) => 
 });
 
 async function migrateText({ text, lab, origin }: MigrationRequest): Promise<string> {
-  const index = await download<RenameIndex>(new URL('@lab-renames', import.meta.url));
+  const index = await download<RenameIndex>('lab-renames');
   const tables = createTables(index.releases);
   const editions = possibleEditions(text, lab, tables, (module) => index.imports[module] ?? [])
     // The first release had no editor, so one of its words in saved work is a coincidence.

@@ -11,6 +11,7 @@ import { ModuleLoader } from './module-loader';
 type Grader = typeof import('./grader');
 
 export interface Submission {
+  /** The shared modules and the lab's own. */
   readonly library: Modules;
   readonly lab: LabProgram;
   /** The student's TypeScript. */
@@ -28,7 +29,7 @@ export class LabRuntime {
   constructor(submission: Submission) {
     const { library, lab } = submission;
     this.submission = submission;
-    this.loader = new ModuleLoader({ ...library, ...lab.modules });
+    this.loader = new ModuleLoader(library);
     this.referencePath = `chapters/${lab.folder}/${lab.manifest.file.replace(/\.ts$/, '.js')}`;
     // Rolldown compiles `import * as x` to a read of this extra export.
     const namespace = lab.manifest.file.replace(/\.ts$/, '_exports').replaceAll('-', '_');

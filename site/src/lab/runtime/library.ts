@@ -1,15 +1,14 @@
-/** The format in which the build (plugins/lab-library.ts) delivers code to a lab's worker. */
+/** The format in which the build (generate/lab-library.ts) delivers code to a lab's worker. */
 import type { LabManifest } from '../../../../labs/runner/manifest';
 
 /** CommonJS code by project path: `chapters/15-fast-leader-election/election-round.js`. */
 export type Modules = Readonly<Record<string, string>>;
 
-/** What one lab adds to the shared modules. */
+/** What a worker needs to know about a lab, besides its modules. */
 export interface LabProgram {
   /** `15-fast-leader-election`, which is also its chapter's folder. */
   readonly folder: string;
   readonly manifest: LabManifest;
-  readonly modules: Modules;
   /** The files in each of the manifest's `dataDirectories`. */
   readonly directories: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }

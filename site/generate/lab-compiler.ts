@@ -2,12 +2,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
+import { build } from 'rolldown';
 import type TS from 'typescript';
 import { isChapterSource, isImporter, TypeRules } from '../../labs/runner/grading/type-rules';
 import { ADAPTERS } from '../../labs/runner/migration/modules';
 import { project } from '../book';
 import type { CompilerBundle, SourceFiles } from '../src/lab/compiler/protocol';
-import { build } from './lab-library';
 
 /** The project's compiler and typings grade a class, so the site's own copies are not used. */
 const projectRequire = createRequire(join(project, 'package.json'));

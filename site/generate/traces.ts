@@ -1,18 +1,16 @@
 /**
- * Writes two JSON modules for each trace that a chapter plays: `@traces/17-leader.write.json`, and Zoowalk's code for
- * its steps in `@traces/17-leader.write.code.json`. The player imports each when it needs it. An unknown scenario, a
- * stale recording or a missing function fails the build.
+ * Loads the traces that the chapters play, and Zoowalk's code for their steps. An unknown scenario, a stale recording or a
+ * missing function fails the build.
  */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LoadContext, Plugin } from '@docusaurus/types';
 import type { TourStep, TourTrace } from '../../traces/site-data.node';
-import { chapters, project } from '../book';
+import { project } from '../book';
+import { formatAhead, formatForBook } from '../plugins/format-code';
+import { type SnippetAttributes, snippetAttributes } from '../plugins/remark-snippets';
+import { extractSymbol, parseSource, statementLines, symbolAt } from '../plugins/source-symbols';
 import { sourceUrl } from '../repository';
-import { formatForBook } from './format-code';
-import { type SnippetAttributes, snippetAttributes } from './remark-snippets';
-import { extractSymbol, parseSource, statementLines, symbolAt } from './source-symbols';
 
 export interface PlayerTrace extends TourTrace {
   readonly steps: readonly PlayerStep[];
@@ -34,27 +32,6 @@ export type TraceCode = readonly (StepListing | null)[];
 
 type FileListings = (line: number) => StepListing;
 
-const NAME = 'zoowalk-traces';
-
-export default function traces({ generatedFilesDir }: LoadContext): Plugin {
-  const pages = chapters.map(({ page }) => page);
-  return {
-    name: NAME,
-    getPathsToWatch: () => [...pages, 'traces/{scenarios,recorded}/*'].map((path) => join(project, path)),
-    async contentLoaded({ actions }) {
-      const files = new Map<string, FileListings>();
-      for (const [index, pageTraces] of loadTraces(pages).entries()) {
-        for (const trace of pageTraces) {
-          const name = `${chapters[index]?.folder}.${trace.name}`;
-          await actions.createData(`${name}.json`, JSON.stringify(trace));
-          await actions.createData(`${name}.code.json`, JSON.stringify(extractCode(trace, files)));
-        }
-      }
-    },
-    configureWebpack: () => ({ resolve: { alias: { '@traces': join(generatedFilesDir, NAME, 'default') } } }),
-  };
-}
-
 /** @returns the traces of each page */
 export function loadTraces(pages: readonly string[]): PlayerTrace[][] {
   const { status, stdout, stderr, error } = spawnSync(
@@ -68,14 +45,19 @@ export function loadTraces(pages: readonly string[]): PlayerTrace[][] {
   );
 }
 
-function extractCode({ steps }: TourTrace, files: Map<string, FileListings>): TraceCode {
-  return steps.map(({ ours, ourLine }) => {
-    if (ours === null || ourLine === null) return null;
-    const listingAt = files.get(ours.path) ?? listingsOf(ours.path);
-    files.set(ours.path, listingAt);
-    return listingAt(ourLine);
-  });
+/** @returns the code of each trace */
+export function extractCode(traces: readonly TourTrace[]): TraceCode[] {
+  const paths = [...new Set(traces.flatMap(({ steps }) => steps.flatMap(({ ours }) => ours?.path ?? [])))];
+  formatAhead(paths.map(read));
+  const files = new Map(paths.map((path) => [path, listingsOf(path)]));
+  return traces.map(({ steps }) =>
+    steps.map(({ ours, ourLine }) =>
+      ours === null || ourLine === null ? null : (files.get(ours.path)?.(ourLine) ?? null),
+    ),
+  );
 }
+
+const read = (path: string): string => readFileSync(join(project, path), 'utf8');
 
 function withUrl(step: TourStep): PlayerStep {
   return { ...step, ourUrl: step.ours && step.ourLine ? sourceUrl(step.ours.path, step.ourLine) : null };
@@ -83,7 +65,7 @@ function withUrl(step: TourStep): PlayerStep {
 
 /** Parses a file once, for all the steps that are in it. */
 function listingsOf(path: string): FileListings {
-  const text = readFileSync(join(project, path), 'utf8');
+  const text = read(path);
   const original = parseSource(path, text);
   const formatted = parseSource(path, formatForBook(text));
   const snippets = new Map<string, SnippetAttributes>();

@@ -6,4 +6,4 @@ import { fileURLToPath } from 'node:url';
 
 export const TEST_BASE_URL: string = '/zoowalk/';
 
-export const testBuildDirectory: string = fileURLToPath(new URL('../site/build-test', import.meta.url));
+export const testBuildDirectory: string = fileURLToPath(new URL('../../site/build-test', import.meta.url));

@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { importedModules, sourcePathOf } from '../../labs/runner/migration/modules';
 import { project } from '../book';
+import { releases } from '../plugins/renames';
 import type { RenameIndex } from '../src/lab/migration/protocol';
 import { importableModules } from './lab-library';
-import { releases } from './renames';
 
 const sourceOf = (module: string): string => readFileSync(join(project, sourcePathOf(module)), 'utf8');
 

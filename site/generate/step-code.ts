@@ -1,14 +1,14 @@
 /**
- * Extracts the functions that the simulations show for their steps into one JSON module, `@step-code`, which a page
- * imports when the reader opens the code. A missing symbol or a missing link to Apache's source fails the build.
+ * Extracts the functions that the simulations show for their steps into one file, which a page
+ * downloads when the reader opens the code. A missing symbol or a missing link to Apache's source fails the build.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LoadContext, Plugin } from '@docusaurus/types';
-import { APACHE_LINKS_FILE, allHandlers, type Handler } from '../../chapters/simulator/player/handlers/handler-table';
+import { APACHE_LINKS_FILE, type Handler } from '../../chapters/simulator/player/handlers/handler-table';
 import { definedUrls } from '../../scripts/apache-links/page-links';
 import { chapterOf, chapterUrl, project } from '../book';
-import { type SnippetAttributes, snippetAttributes } from './remark-snippets';
+import { formatAhead } from '../plugins/format-code';
+import { type SnippetAttributes, snippetAttributes } from '../plugins/remark-snippets';
 
 export interface FunctionCode {
   readonly snippet: SnippetAttributes;
@@ -20,24 +20,10 @@ export interface FunctionCode {
 /** By symbol. */
 export type StepCodeData = Readonly<Record<string, FunctionCode>>;
 
-const NAME = 'zoowalk-step-code';
-const DATA_FILE = 'step-code.json';
 const LINKS_PATH = `chapters/${APACHE_LINKS_FILE}`;
 
-export default function stepCode({ generatedFilesDir }: LoadContext): Plugin {
-  return {
-    name: NAME,
-    getPathsToWatch: () => [LINKS_PATH, ...allHandlers.map(({ path }) => path)].map((path) => join(project, path)),
-    async contentLoaded({ actions }) {
-      await actions.createData(DATA_FILE, JSON.stringify(extractStepCode(allHandlers)));
-    },
-    configureWebpack: () => ({
-      resolve: { alias: { '@step-code$': join(generatedFilesDir, NAME, 'default', DATA_FILE) } },
-    }),
-  };
-}
-
 export function extractStepCode(handlers: readonly Handler[]): StepCodeData {
+  formatAhead(handlers.map(({ path }) => read(path)));
   const apacheUrls = definedUrls(read(LINKS_PATH));
   return Object.fromEntries(handlers.map((handler) => [handler.symbol, extractFunction(handler, apacheUrls)]));
 }

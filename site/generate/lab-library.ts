@@ -3,8 +3,8 @@
  * the student's file can replace one of them at run time, as an import condition makes it do in Node.js.
  */
 import { readdirSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { build } from 'rolldown';
 import { ADAPTERS, sourcePathOf } from '../../labs/runner/migration/modules';
 import { labs, project } from '../book';
 import { ENTRY_POINTS, type Modules } from '../src/lab/runtime/library';
@@ -17,8 +17,6 @@ export interface Library {
 }
 
 const site = join(project, 'site');
-// Docusaurus transpiles whatever its configuration imports, which breaks Rolldown.
-export const { build }: typeof import('rolldown') = createRequire(join(site, 'package.json'))('rolldown');
 
 export async function compileLibrary(): Promise<Library> {
   const labFiles = labs.flatMap(({ folder }) => [`labs/${folder}/lab.ts`, `labs/${folder}/grade.test.ts`]);

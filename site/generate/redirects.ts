@@ -1,11 +1,10 @@
 /** Redirects from the source page and the API page that a file had in a release to the ones that it has now. */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import type { Plugin } from '@docusaurus/types';
+import { existsSync } from 'node:fs';
 import { ADAPTERS, sourcePathOf } from '../../labs/runner/migration/modules';
 import { createTables } from '../../labs/runner/migration/rename-table';
-import { routePath } from '../address';
-import { releases } from './renames';
+import { routePath } from '../../scripts/site/address.node';
+import { releases } from '../plugins/renames';
+import { htmlFile, writeFile } from './output';
 
 /** Test drivers that were removed, each with the one that does its job now. */
 const SUCCESSORS = {
@@ -15,25 +14,17 @@ const SUCCESSORS = {
   'simulator/cluster/server/server-fault-run': 'simulator/cluster/ensemble/ensemble-fault-run',
 };
 
-export default function redirects(): Plugin {
-  return {
-    name: 'zoowalk-redirects',
-    async postBuild({ outDir }) {
-      const fileOf = (page: string): string => join(outDir, page, 'index.html');
-      const exists = (page: string): boolean => existsSync(fileOf(page));
-      const redirect = (from: string, to: string | undefined): void => {
-        if (to === undefined || exists(from)) return;
-        mkdirSync(dirname(fileOf(from)), { recursive: true });
-        writeFileSync(fileOf(from), redirectPage(routePath(to)));
-      };
-      for (const [released, current] of movedModules()) {
-        // Not every file has a page of each kind.
-        const source = `/source/${sourcePathOf(current)}/`;
-        redirect(`/source/chapters/${released}.ts/`, [source].find(exists));
-        redirect(`/api/${released}/`, [`/api/${current}/`, source, '/api/'].find(exists));
-      }
-    },
+export function writeRedirects(outDir: string): void {
+  const exists = (page: string): boolean => existsSync(htmlFile(outDir, page));
+  const redirect = (from: string, to: string | undefined): void => {
+    if (to !== undefined && !exists(from)) writeFile(htmlFile(outDir, from), redirectPage(routePath(to)));
   };
+  for (const [released, current] of movedModules()) {
+    // Not every file has a page of each kind.
+    const source = `/source/${sourcePathOf(current)}/`;
+    redirect(`/source/chapters/${released}.ts/`, [source].find(exists));
+    redirect(`/api/${released}/`, [`/api/${current}/`, source, '/api/'].find(exists));
+  }
 }
 
 function movedModules(): Map<string, string> {

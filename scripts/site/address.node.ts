@@ -8,3 +8,6 @@ export const baseUrl: string = `/${process.env.ZOOWALK_SITE_BASE_URL ?? ''}/`.re
 
 /** Prefixes a path such as `/glossary` with the base path. Docusaurus does this for links, but not for routes. */
 export const routePath = (path: string): string => baseUrl + path.slice(1);
+
+/** Whether this is the build that `npm run site` serves on the reader's own machine. */
+export const isLocalBuild: boolean = process.env.ZOOWALK_SITE_LOCAL === '1';

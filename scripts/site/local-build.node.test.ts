@@ -1,0 +1,144 @@
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { get } from 'node:http';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { fingerprintOf } from './inputs.node.js';
+import { LocalBuild, type LocalStep } from './local-build.node.js';
+import { serveDirectory } from './static-server.node.js';
+
+/** Its name would match nothing if it were used as a glob. */
+function createFolder(...files: string[]): string {
+  const folder = mkdtempSync(join(tmpdir(), 'zoowalk (1) [é] '));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const file of files) append(folder, file);
+  return folder;
+}
+
+function append(folder: string, file: string): void {
+  mkdirSync(dirname(join(folder, file)), { recursive: true });
+  appendFileSync(join(folder, file), file);
+}
+
+describe('the fingerprint', () => {
+  const changesWith = (file: string): boolean => {
+    const project = createFolder('chapters/00-a/index.mdx');
+    const before = fingerprintOf(project);
+    append(project, file);
+    return fingerprintOf(project) !== before;
+  };
+
+  test.each([
+    'chapters/00-a/index.mdx',
+    'chapters/00-a/new.ts',
+    'site/package-lock.json',
+    'labs/15-a/grade-load.ts',
+    'labs/15-a/starter/round.ts',
+    'traces/recorded/write.json',
+    'SECURITY.md',
+  ])('changes with %s', (file) => expect(changesWith(file)).toBe(true));
+
+  test.each([
+    'labs/15-a/round.ts',
+    'labs/.progress/15.json',
+    'labs/bugs/1/round.ts',
+    'zoowalk-data/myid',
+    'site/build-local/index.html',
+    'site/.docusaurus/routes.js',
+  ])('ignores %s', (file) => expect(changesWith(file)).toBe(false));
+});
+
+describe("the reader's build", () => {
+  const PATHS = ['/one-evening/', '/data/lab-library.json.gz', '/source/a.ts/', '/data/api/zoowalk.json.gz'];
+
+  /** Each call of `start` is a new run of `npm run site` in the same checkout. */
+  function createCheckout() {
+    const directory = join(createFolder(), 'build');
+    const checkout = { version: '1', log: [] as string[], during: (_step: LocalStep, _build: LocalBuild): void => {} };
+    const start = (): LocalBuild => {
+      const build: LocalBuild = new LocalBuild({
+        directory,
+        fingerprint: () => checkout.version,
+        async runStep(step) {
+          checkout.log.push(`${step} ${checkout.version}: ${statusesOf(build)}`);
+          mkdirSync(directory, { recursive: true });
+          await Promise.resolve();
+          checkout.during(step, build);
+        },
+        onBookReady: () => {},
+        onFailure: ({ message }) => checkout.log.push(message),
+      });
+      return build;
+    };
+    return Object.assign(checkout, { start });
+  }
+
+  const statusesOf = (build: LocalBuild): string =>
+    PATHS.map((path) => build.substituteFor(path)?.status ?? 200).join(' ');
+  const fullBuild = (version: string): string[] => [
+    `book ${version}: 202 202 202 202`,
+    `downloads ${version}: 200 202 202 202`,
+    `reference ${version}: 200 200 202 202`,
+  ];
+
+  test('serves each part as soon as it is built, and builds nothing at the next start', async () => {
+    const checkout = createCheckout();
+    await checkout.start().update();
+    const next = checkout.start();
+    await next.update();
+    expect(checkout.log).toEqual(fullBuild('1'));
+    expect(statusesOf(next)).toBe('200 200 200 200');
+  });
+
+  test.each(['restarted', 'running'])('serves nothing old after a pull, with the server %s', async (state) => {
+    const checkout = createCheckout();
+    const first = checkout.start();
+    await first.update();
+    checkout.version = '2';
+    await (state === 'running' ? first : checkout.start()).update();
+    expect(checkout.log).toEqual([...fullBuild('1'), ...fullBuild('2')]);
+  });
+
+  test('starts over after a pull in the middle of a step', async () => {
+    const checkout = createCheckout();
+    checkout.during = (_step, build) => {
+      checkout.version = '2';
+      void build.update();
+    };
+    await checkout.start().update();
+    expect(checkout.log).toEqual([fullBuild('1')[0], ...fullBuild('2')]);
+  });
+
+  test('keeps serving the book after a later step fails, and repeats only that step at the next start', async () => {
+    const checkout = createCheckout();
+    checkout.during = (step) => {
+      if (step === 'reference') throw new Error('TypeDoc failed');
+    };
+    const first = checkout.start();
+    await first.update();
+    await first.update();
+    expect(statusesOf(first)).toBe('200 200 500 500');
+    checkout.during = () => {};
+    await checkout.start().update();
+    expect(checkout.log).toEqual([...fullBuild('1'), 'TypeDoc failed', fullBuild('1')[2]]);
+  });
+});
+
+test.each([
+  ['/a.ts/', 200],
+  ['/a.ts/index.html', 200],
+  ['/a.ts', 301],
+  ['/a.ts/index.html/x', 404],
+  ['/..%2Fbuild-secret/index.html', 404],
+  ['/%00', 404],
+  ['/%E0%A4%A', 400],
+])('the server answers %s with %i', async (path, status) => {
+  const folder = createFolder('build/a.ts/index.html', 'build-secret/index.html');
+  writeFileSync(join(folder, 'build/404.html'), '');
+  const server = await serveDirectory(join(folder, 'build'));
+  onTestFinished(() => server.close());
+  const answer = await new Promise((resolve) =>
+    get(server.url, { path }, (response) => resolve(response.resume().statusCode)),
+  );
+  expect(answer).toBe(status);
+});

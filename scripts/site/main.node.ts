@@ -1,0 +1,92 @@
+/** Implements `npm run site`, `npm run site:build`, `npm run serve`, and the `site` part of `npm test`. */
+import { mkdirSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { Command, InvalidArgumentError } from 'commander';
+import { DEFAULT_PORT, serveToReader } from './read.node.js';
+import {
+  BUILD_STEPS,
+  type BuildStep,
+  installPackages,
+  ProgramError,
+  run,
+  runStep,
+  siteDirectory,
+} from './steps.node.js';
+import { TEST_BASE_URL, testBuildDirectory } from './test-build.node.js';
+
+const program = new Command('npm run site --')
+  .description('Serves the site. It is built at the first start, and again when the project has changed.')
+  .enablePositionalOptions()
+  .option('-p, --port <port>', `the port (default: ${DEFAULT_PORT}, or the next free one)`, parsePort)
+  .option('--host <host>', 'the address to listen on; 0.0.0.0 lets other machines in', 'localhost')
+  .option('--no-open', 'do not open a browser')
+  .action(serveToReader);
+
+addCommand('start', "for authors: Docusaurus's server, with live reload but no search", startDevelopmentServer);
+const buildCommand: Command = addCommand('build', 'build a site to publish, and check its links', (args) =>
+  build(resolve(siteDirectory, buildCommand.opts().outDir), args),
+).option('--out-dir <dir>', 'relative to site/', 'build');
+addCommand('serve', 'serve site/build', (args) => run('docusaurus', ['serve', ...args]));
+addCommand('test', 'check types, build under a base path, and run Vitest', async (args) => {
+  await run('tsc', ['-p', '.']);
+  await build(testBuildDirectory, [], { ZOOWALK_SITE_BASE_URL: TEST_BASE_URL });
+  await runTests(args);
+});
+addCommand('retest', 'run Vitest again on that build', runTests);
+addCommand('images', "redraw the preview image and the README's picture", async () =>
+  (await import('./images.node.js')).drawImages(siteDirectory),
+);
+addCommand('install', "only install the site's packages", async () => {});
+
+try {
+  await program.parseAsync();
+} catch (error) {
+  if (!(error instanceof ProgramError)) throw error;
+  console.error(error.message);
+  process.exit(1);
+}
+
+/** Adds a command that needs the site's packages, and passes unknown options on to Docusaurus or Vitest. */
+function addCommand(name: string, description: string, action: (args: string[]) => Promise<void>): Command {
+  return program
+    .command(name)
+    .description(description)
+    .argument('[args...]', 'for Docusaurus or Vitest')
+    .allowUnknownOption()
+    .action(async (args: string[]) => {
+      await installPackages();
+      await action(args);
+    });
+}
+
+/** Fails on a broken link, an unknown symbol or a TypeDoc warning. */
+async function build(outDir: string, docusaurusArgs: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<void> {
+  for (const [step, title] of Object.entries(BUILD_STEPS)) {
+    console.log(`${title} …`);
+    await runStep(step as BuildStep, outDir, docusaurusArgs, { env });
+  }
+  console.log(`The site is in ${outDir}.`);
+}
+
+/** Only the pages are live. The other steps run once, beside the server. */
+async function startDevelopmentServer(args: readonly string[]): Promise<void> {
+  const generated = join(siteDirectory, 'build-development');
+  rmSync(generated, { recursive: true, force: true });
+  mkdirSync(generated);
+  const generate = async (): Promise<void> => {
+    for (const step of ['downloads', 'reference'] as const) await runStep(step, generated, [], {});
+    console.log('The traces, the graders, and the source and API pages are ready.');
+  };
+  generate().catch((error: Error) => console.error(error.message));
+  await run('docusaurus', ['start', ...args], { env: { ZOOWALK_SITE_GENERATED_DIR: generated } });
+}
+
+function runTests(args: readonly string[]): Promise<void> {
+  return run('vitest', ['run', '--config', join(siteDirectory, 'vitest.config.mts'), ...args]);
+}
+
+function parsePort(text: string): number {
+  if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535)
+    throw new InvalidArgumentError('Expected a number from 0 to 65535.');
+  return Number(text);
+}

@@ -1,0 +1,78 @@
+/** `npm run site`: serves the built site to a reader, and builds it first if the project has changed. */
+import { dirname, join } from 'node:path';
+import open from 'open';
+import { baseUrl } from './address.node.js';
+import { fingerprintOf } from './inputs.node.js';
+import { LocalBuild } from './local-build.node.js';
+import { withProgress } from './progress.node.js';
+import { type ServerOptions, type StaticServer, serveDirectory } from './static-server.node.js';
+import { BUILD_STEPS, installPackages, ProgramError, runStep, siteDirectory } from './steps.node.js';
+
+export interface ReadOptions {
+  readonly port?: number;
+  readonly host: string;
+  readonly open: boolean;
+}
+
+/** The browser keeps a reader's progress and lab work by address, so the port should stay the same. */
+export const DEFAULT_PORT: number = 3000;
+const MAX_PORT_ATTEMPTS = 20;
+const FIRST_PAGE = '/one-evening/';
+
+const directory = join(siteDirectory, 'build-local');
+
+export async function serveToReader(options: ReadOptions): Promise<void> {
+  let isAnnounced = false;
+  const build = new LocalBuild({
+    directory,
+    fingerprint: () => fingerprintOf(dirname(siteDirectory)),
+    async runStep(step) {
+      await installPackages();
+      // Minifying and prerendering only make up for a slow network.
+      const env = { ZOOWALK_SITE_LOCAL: '1' };
+      await withProgress(BUILD_STEPS[step], (onProgress) =>
+        runStep(step, directory, ['--no-minify'], { env, onProgress }),
+      );
+    },
+    onBookReady() {
+      if (!isAnnounced) announce(server.url + FIRST_PAGE, options);
+      isAnnounced = true;
+    },
+    onFailure({ message }) {
+      console.error(message);
+      if (!isAnnounced) process.exit(1);
+      console.error('The pages that were built are still served. Correct the error, and reload the page.');
+    },
+  });
+  const server = await listen(options, (path, isPage) => {
+    if (isPage) void build.update();
+    return build.substituteFor(path);
+  });
+  await build.update();
+}
+
+function announce(url: string, options: ReadOptions): void {
+  console.log(`\nThe book is at ${url}\nPress Ctrl+C to stop.\n`);
+  // Without a browser, the reader still has the address.
+  if (options.open && process.env.BROWSER !== 'none') open(url).catch(() => {});
+}
+
+async function listen(
+  { host, port: chosen }: ReadOptions,
+  substitute: ServerOptions['substitute'],
+): Promise<StaticServer> {
+  for (let port = chosen ?? DEFAULT_PORT; ; port++) {
+    try {
+      return await serveDirectory(directory, baseUrl, { host, port, substitute });
+    } catch (error) {
+      const { code, message } = error as NodeJS.ErrnoException;
+      if (code !== 'EADDRINUSE' || chosen !== undefined || port === DEFAULT_PORT + MAX_PORT_ATTEMPTS)
+        throw new ProgramError(
+          `Cannot serve on port ${port} of ${host}: ${message}\nChoose another: npm run site -- --port ${port + 1}`,
+        );
+      console.log(
+        `Port ${port} is in use. On another port, the browser does not show the progress that it saved for this one.`,
+      );
+    }
+  }
+}

@@ -1,0 +1,48 @@
+/** Writes the data that the book's pages download when the reader needs it: traces, listings, and what the labs' editors run. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { allHandlers } from '../../chapters/simulator/player/handlers/handler-table';
+import { allPages, chapters, project } from '../book';
+import { deferredFileOf, renderDiagramsIn } from '../plugins/diagrams/deferred';
+import { bundleCompiler } from './lab-compiler';
+import { compileLibrary } from './lab-library';
+import { renameIndex } from './lab-migration';
+import { writeData } from './output';
+import { extractStepCode } from './step-code';
+import { extractCode, loadTraces } from './traces';
+
+export async function writeDownloads(outDir: string): Promise<void> {
+  // The diagrams come first, because another thread draws them.
+  await Promise.all([...allPages().map((page) => writeDiagrams(outDir, page)), writeCode(outDir)]);
+}
+
+async function writeDiagrams(outDir: string, page: string): Promise<void> {
+  const file = deferredFileOf(page);
+  if (file === null) return;
+  const svgs = await renderDiagramsIn(readFileSync(join(project, page), 'utf8')).catch((error: Error) => {
+    throw new Error(`${page}: Mermaid cannot draw a diagram. ${error.message}`);
+  });
+  if (svgs.length > 0) writeData(outDir, file, svgs);
+}
+
+async function writeCode(outDir: string): Promise<void> {
+  writeData(outDir, 'step-code', extractStepCode(allHandlers));
+  writeTraces(outDir);
+  const library = await compileLibrary();
+  writeData(outDir, 'lab-library', library.shared);
+  for (const [folder, modules] of library.labs) writeData(outDir, `lab-checks/${folder}`, modules);
+  writeData(outDir, 'lab-renames', renameIndex());
+  writeData(outDir, 'lab-compiler', await bundleCompiler());
+}
+
+/** A trace and Zoowalk's code for its steps are separate files, because the player shows the code only on request. */
+function writeTraces(outDir: string): void {
+  const traces = loadTraces(chapters.map(({ page }) => page)).flatMap((pageTraces, index) =>
+    pageTraces.map((trace) => ({ trace, name: `traces/${chapters[index]?.folder}.${trace.name}` })),
+  );
+  const code = extractCode(traces.map(({ trace }) => trace));
+  for (const [index, { trace, name }] of traces.entries()) {
+    writeData(outDir, name, trace);
+    writeData(outDir, `${name}.code`, code[index]);
+  }
+}

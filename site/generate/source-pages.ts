@@ -1,0 +1,56 @@
+/** The pages for the chapters' source files and for whatever else a page links to, when no repository is configured. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type ts from 'typescript';
+import { ADAPTERS } from '../../labs/runner/migration/modules';
+import { apiUrl, chapterOf, chapterUrl, labs, labUrl, project } from '../book';
+import { codePaths } from '../plugins/code-map';
+import { allLinkedFiles } from '../plugins/linked-files';
+import { sourceUrl } from '../repository';
+import type { SourceLink, SourcePage } from '../src/reference/viewer/page-format';
+import { definitionLinks } from './definitions';
+
+const ENTRY_POINTS = ['chapters/index.node.ts', 'chapters/client.node.ts'];
+
+/** Files and folders, relative to the project root. */
+export const sourceFiles = (): string[] => [
+  ...new Set([...ENTRY_POINTS, ...codePaths(), ...ADAPTERS.values(), ...allLinkedFiles()]),
+];
+
+/** @returns the pages by URL path */
+export function sourcePages(program: ts.Program): Map<string, SourcePage> {
+  const paths = new Set(sourceFiles());
+  const contentsOf = (path: string): Pick<SourcePage, 'text' | 'links'> => {
+    const file = join(project, path);
+    if (statSync(file).isDirectory()) return listFolder(path, paths);
+    const source = program.getSourceFile(file);
+    const links = source === undefined ? [] : definitionLinks(program.getTypeChecker(), source, paths);
+    return { text: readFileSync(file, 'utf8').replaceAll('\r\n', '\n'), links };
+  };
+  return new Map(
+    Array.from(paths, (path) => {
+      const contents = contentsOf(path);
+      return [sourceUrl(path), { kind: 'source', path, ...contents, related: relatedPages(path, contents.text) }];
+    }),
+  );
+}
+
+function listFolder(folder: string, pages: ReadonlySet<string>): Pick<SourcePage, 'text' | 'links'> {
+  const names = readdirSync(join(project, folder)).sort();
+  const links = names.flatMap((name, line): SourceLink[] =>
+    pages.has(`${folder}/${name}`) ? [[line, 0, name.length, sourceUrl(`${folder}/${name}`)]] : [],
+  );
+  return { text: names.join('\n'), links };
+}
+
+function relatedPages(path: string, text: string): SourcePage['related'] {
+  const chapter = chapterOf(path);
+  const lab = labs.find(({ number }) => number === chapter?.number);
+  const api = ENTRY_POINTS.includes(path) ? '/api/zoowalk' : apiUrl(path);
+  const labNote = /@lab \d/.test(text) ? ' (this file is its answer)' : '';
+  return [
+    ...(chapter ? [{ label: `Chapter ${chapter.number}: ${chapter.label}`, href: chapterUrl(chapter.folder) }] : []),
+    ...(lab ? [{ label: `Lab ${lab.number}${labNote}`, href: labUrl(lab.folder) }] : []),
+    ...(api ? [{ label: 'API', href: api }] : []),
+  ];
+}

@@ -1,0 +1,43 @@
+/** Collects each page's text for the search index as the page is compiled. Each heading down to level 3 begins a section. */
+import type { Nodes, Root } from 'mdast';
+import type { VFile } from 'vfile';
+import { projectPath } from '../book';
+import { MAX_SECTION_DEPTH, type Section } from '../src/search/index-format';
+
+/** By the page's path in the project. The first section, above any such heading, has no heading of its own. */
+export const pageSections: Map<string, readonly Section[]> = new Map();
+
+/** The nodes whose children are words of one sentence, and need no space between them. */
+const INLINE_PARENTS = /^(paragraph|heading|tableCell|emphasis|strong|link|linkReference|fact-ref|glossary-term)$/;
+
+/** Runs after Docusaurus's own plugins, which give the headings their IDs. */
+export default function remarkSections() {
+  return (tree: Root, page: VFile): void => {
+    const sections = [{ heading: '', anchor: '', blocks: [] as string[] }];
+    for (const node of tree.children) {
+      if (node.type === 'heading' && node.depth > 1 && node.depth <= MAX_SECTION_DEPTH)
+        sections.push({ heading: textOf(node), anchor: String(propertiesOf(node).id), blocks: [] });
+      else sections.at(-1)?.blocks.push(textOf(node));
+    }
+    pageSections.set(
+      projectPath(page.path),
+      sections.map(({ heading, anchor, blocks }) => [heading, anchor, blocks.join(' ').replace(/\s+/g, ' ').trim()]),
+    );
+  };
+}
+
+/** Diagrams have no text here, because their labels would make unreadable excerpts. */
+function textOf(node: Nodes): string {
+  if (node.type === 'text' || node.type === 'inlineCode' || node.type === 'code') return node.value;
+  // The title is indexed apart, and so is each row of a table of facts.
+  const isTitle = node.type === 'heading' && node.depth === 1;
+  if (isTitle || (node.type === 'tableRow' && 'id' in propertiesOf(node)) || !('children' in node)) return '';
+  const question =
+    'attributes' in node && Array.isArray(node.attributes)
+      ? node.attributes.find((each) => 'name' in each && each.name === 'question')?.value
+      : undefined;
+  const own = [question, propertiesOf(node)['data-code']].filter((text) => typeof text === 'string');
+  return [...own, ...node.children.map(textOf)].join(INLINE_PARENTS.test(node.type) ? '' : ' ');
+}
+
+const propertiesOf = ({ data }: Nodes): Readonly<Record<string, unknown>> => data?.hProperties ?? {};

@@ -1,0 +1,30 @@
+/** The data from which the viewer draws a source page or an API page. generate/reference.ts writes it. */
+
+export type ReferencePage = SourcePage | ApiPage;
+
+export interface SourcePage {
+  readonly kind: 'source';
+  /** Relative to the project root. */
+  readonly path: string;
+  /** A folder's text is the list of its entries. */
+  readonly text: string;
+  /** In the order of the text. */
+  readonly links: readonly SourceLink[];
+  /** The file's chapter, lab and API page. */
+  readonly related: readonly { readonly label: string; readonly href: string }[];
+}
+
+/** The line and the column count from zero. A tuple, because a file has hundreds. */
+export type SourceLink = readonly [line: number, column: number, length: number, href: string];
+
+export interface ApiPage {
+  readonly kind: 'api';
+  readonly title: string;
+  /** Its links have no base path. */
+  readonly html: string;
+}
+
+export const API_SIDEBAR: string = 'api-sidebar';
+
+/** The name of a page's data, from its URL path without the base path. */
+export const dataNameOf = (page: string): string => page.replace(/^\/|\/(index\.html)?$/g, '');
