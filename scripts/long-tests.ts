@@ -68,3 +68,11 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'scripts/{lint-rules,programs.node}.test.ts',
   ],
 };
+
+/** The long tests that ask whether a check is right, not whether the product is. Only `npm run test:exhaustive` runs them. */
+export const testsOfChecks: readonly string[] = [
+  'chapters/simulator/cluster/ensemble/ensemble-defects.test.ts',
+  'chapters/testing/{differential,harness}/*.test.ts',
+  'labs/runner/verify/*.node.test.ts',
+  'scripts/lint-rules.test.ts',
+];

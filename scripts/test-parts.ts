@@ -12,8 +12,8 @@ export interface TestPart {
   readonly env?: Readonly<Record<string, string>>;
   /** Whether it takes minutes. */
   readonly isLong?: boolean;
-  /** Whether it repeats a piece of another part, and so runs only if `--only` names it. */
-  readonly isPiece?: boolean;
+  /** Unless `--only` names it, it runs only in the exhaustive run, or never, because it is a piece of another part. */
+  readonly runs?: 'if exhaustive' | 'if named';
 }
 
 /** The only part whose tests are counted individually. Every other part counts as one. */
@@ -66,7 +66,7 @@ export const testParts: readonly TestPart[] = [
     command: 'vitest',
     args: ['run', '--project=!shared', '--testNamePattern=\\[apache(, oldest)?\\]'],
     isLong: true,
-    isPiece: true,
+    runs: 'if named',
   },
   {
     name: 'site',
@@ -102,5 +102,6 @@ export const testParts: readonly TestPart[] = [
     command: 'npm',
     args: ['run', '--silent', 'bugs:verify'],
     isLong: true,
+    runs: 'if exhaustive',
   },
 ];

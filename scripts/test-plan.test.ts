@@ -1,17 +1,17 @@
 import { globSync } from 'tinyglobby';
 import { expect, test } from 'vitest';
-import { longTests } from './long-tests.js';
+import { longTests, testsOfChecks } from './long-tests.js';
 import { testParts, VITEST } from './test-parts.js';
 import { selectPlan, stagesOf, type TestPlan } from './test-plan.js';
 
 const namesOf = ({ parts }: TestPlan): string[] => parts.map(({ name }) => name);
-const wholeParts = testParts.filter(({ isPiece }) => !isPiece);
+const productParts = testParts.filter(({ runs }) => runs === undefined);
 const argsOf = ({ parts }: TestPlan, part: string) => parts.find(({ name }) => name === part)?.args;
 
 test('the quick plan lists everything that it omits, and the command that runs it', () => {
   const plan = selectPlan({});
-  const missing = wholeParts.filter(({ name }) => !namesOf(plan).includes(name));
-  expect(missing.map(({ name }) => name)).toEqual(['site', 'faults', 'operations', 'answers', 'bugs']);
+  const missing = productParts.filter(({ name }) => !namesOf(plan).includes(name));
+  expect(missing.map(({ name }) => name)).toEqual(['site', 'faults', 'operations', 'answers']);
   for (const { description } of missing) expect(plan.omitted?.descriptions).toContain(description);
   for (const [subject, globs] of Object.entries(longTests)) {
     expect(plan.omitted?.descriptions).toContain(`tests of ${subject}`);
@@ -26,21 +26,37 @@ test('the quick plan lists everything that it omits, and the command that runs i
   expect(selectPlan({ peersAreRequired: true }).omitted?.descriptions).not.toContain(peers);
 });
 
-test.each([
-  [{ all: true }, ['--no-cache', '--quick', '--sample'], 'zoowalk', 'npm run test:exhaustive'],
-  [{ exhaustive: true }, ['--no-cache'], undefined, undefined],
-])('%o runs every part and every lab, with no cache or retries', (options, flags, servers, nextCommand) => {
-  const plan = selectPlan(options);
-  expect(namesOf(plan)).toEqual(wholeParts.map(({ name }) => name));
+test('test:all runs every part that tests the product, with no cache or retries', () => {
+  const plan = selectPlan({ all: true });
+  expect(namesOf(plan)).toEqual(productParts.map(({ name }) => name));
   expect(plan.includesPeerTests).toBe(true);
-  expect(argsOf(plan, 'answers')).toEqual(['run', '--silent', 'labs:verify', '--', ...flags]);
-  expect(argsOf(plan, VITEST)).toEqual(['run']);
-  expect(plan.parts.find(({ name }) => name === VITEST)?.env?.ZOOWALK_SERVERS).toBe(servers);
-  expect(plan.omitted?.command).toBe(nextCommand);
+  expect(argsOf(plan, 'answers')).toEqual([
+    'run',
+    '--silent',
+    'labs:verify',
+    '--',
+    '--no-cache',
+    '--quick',
+    '--sample',
+  ]);
+  expect(plan.parts.find(({ name }) => name === VITEST)).toMatchObject({
+    args: ['run', ...testsOfChecks.map((glob) => `--exclude=${glob}`)],
+    env: { ZOOWALK_SERVERS: 'zoowalk' },
+  });
+  for (const glob of testsOfChecks) expect(globSync(glob), glob).not.toEqual([]);
+  expect(plan.omitted?.command).toBe('npm run test:exhaustive');
+});
+
+test('test:exhaustive omits nothing', () => {
+  const plan = selectPlan({ exhaustive: true });
+  expect(namesOf(plan)).toEqual([...productParts.map(({ name }) => name), 'bugs']);
+  expect(argsOf(plan, 'answers')).toEqual(['run', '--silent', 'labs:verify', '--', '--no-cache']);
+  expect(plan.parts.find(({ name }) => name === VITEST)).toEqual(testParts.find(({ name }) => name === VITEST));
+  expect(plan).toMatchObject({ includesPeerTests: true, omitted: null });
 });
 
 test('--skip and --only split a plan in two without changing its parts', () => {
-  const names = ['answers', 'bugs'];
+  const names = ['operations', 'answers'];
   const halves = [selectPlan({ all: true, skip: names }), selectPlan({ all: true, only: names })];
   expect(halves.flatMap(({ parts }) => parts)).toEqual(selectPlan({ all: true }).parts);
 });
@@ -54,8 +70,9 @@ test('named parts run in full, and nothing else runs', () => {
   expect(argsOf(selectPlan({ only: ['answers'] }), 'answers')?.at(-1)).toBe('--');
 });
 
-test('--skip-portable leaves out one Vitest project', () => {
-  expect(argsOf(selectPlan({ all: true, skipPortable: true }), VITEST)).toEqual(['run', '--project=!shared']);
+test('--skip-portable leaves out one Vitest project, and --exclude some files', () => {
+  const plan = selectPlan({ only: [VITEST], skipPortable: true, exclude: ['labs/**'] });
+  expect(argsOf(plan, VITEST)).toEqual(['run', '--project=!shared', '--exclude=labs/**']);
 });
 
 test('the build ends before Vitest starts, and Vitest before the site', () => {

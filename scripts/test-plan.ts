@@ -1,5 +1,5 @@
 /** Decides what an invocation of `npm test`, `test:all` or `test:exhaustive` runs and omits. */
-import { longTests } from './long-tests.js';
+import { longTests, testsOfChecks } from './long-tests.js';
 import { ANSWERS, type TestPart, testParts, VITEST } from './test-parts.js';
 
 export interface PlanOptions {
@@ -13,6 +13,8 @@ export interface PlanOptions {
   readonly skipPortable?: boolean;
   /** Substrings of the paths of the only test files to run. */
   readonly filters?: readonly string[];
+  /** Glob patterns of test files to leave out. */
+  readonly exclude?: readonly string[];
   readonly peersAreRequired?: boolean;
 }
 
@@ -25,12 +27,15 @@ export interface TestPlan {
 }
 
 export function selectPlan(options: PlanOptions): TestPlan {
-  const { filters = [], skip = [] } = options;
+  const { filters = [], skip = [], exclude = [], exhaustive = false } = options;
   const only = options.only ?? (filters.length > 0 ? [VITEST] : null);
   const plan = basePlan(options, only !== null);
-  const parts = plan.parts.filter(({ name, isPiece }) => (only?.includes(name) ?? !isPiece) && !skip.includes(name));
+  const runsByDefault = ({ runs }: TestPart): boolean => runs === undefined || (runs === 'if exhaustive' && exhaustive);
+  const parts = plan.parts.filter(
+    (part) => (only?.includes(part.name) ?? runsByDefault(part)) && !skip.includes(part.name),
+  );
   const projectFlags = options.skipPortable ? ['--project=!shared'] : [];
-  return { ...plan, parts: withArguments(parts, VITEST, [...projectFlags, ...filters]) };
+  return { ...plan, parts: withArguments(parts, VITEST, [...projectFlags, ...excludeFlagsOf(exclude), ...filters]) };
 }
 
 function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, hasNamedParts: boolean): TestPlan {
@@ -43,14 +48,17 @@ function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, ha
 function productPlan(): TestPlan {
   const descriptions = [
     "the conformance tests' runs on Apache's server",
-    "the labs' other right and wrong answers, partial starters and mutants",
+    "the labs' other right and wrong answers, partial starters and mutants, and the cases of npm run bug",
+    "the tests of the simulator's checkers and of the test harness",
     'accessibility and layout checks of further pages',
     'further seeds and inputs for the slowest tests',
   ];
   const plan = fullPlan(['--no-cache', '--quick', '--sample']);
   return {
     ...plan,
-    parts: plan.parts.map((part) => (part.name === VITEST ? { ...part, env: { ZOOWALK_SERVERS: 'zoowalk' } } : part)),
+    parts: withArguments(plan.parts, VITEST, excludeFlagsOf(testsOfChecks)).map((part) =>
+      part.name === VITEST ? { ...part, env: { ZOOWALK_SERVERS: 'zoowalk' } } : part,
+    ),
     omitted: { descriptions, command: 'npm run test:exhaustive' },
   };
 }
@@ -65,16 +73,17 @@ function quickPlan(includesPeerTests: boolean): TestPlan {
   const descriptions = [
     ...(includesPeerTests ? [] : ['tests with Apache ZooKeeper, other clients and a browser']),
     ...Object.keys(longTests).map((subject) => `tests of ${subject}`),
-    ...testParts.filter(({ isLong, isPiece }) => isLong && !isPiece).map(({ description }) => description),
+    ...testParts.filter(({ isLong, runs }) => isLong && runs === undefined).map(({ description }) => description),
   ];
   const quickParts = testParts.filter(({ isLong }) => !isLong);
-  const excludeFlags = Object.values(longTests).flatMap((globs) => globs.map((glob) => `--exclude=${glob}`));
   return {
-    parts: withArguments(quickParts, VITEST, excludeFlags),
+    parts: withArguments(quickParts, VITEST, excludeFlagsOf(Object.values(longTests).flat())),
     includesPeerTests,
     omitted: { descriptions, command: 'npm run test:all' },
   };
 }
+
+const excludeFlagsOf = (globs: readonly string[]): string[] => globs.map((glob) => `--exclude=${glob}`);
 
 function withArguments(parts: readonly TestPart[], name: string, args: readonly string[]): TestPart[] {
   return parts.map((part) => (part.name === name ? { ...part, args: [...part.args, ...args] } : part));

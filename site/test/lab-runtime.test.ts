@@ -1,5 +1,6 @@
 /** Tests the code that a lab's worker runs, without a browser: it must agree with `npm run lab` on every lab. */
 import { describe, expect, test } from 'vitest';
+import { isExhaustive } from '../../chapters/testing/harness/test-seed.node.js';
 import { firstFailure } from '../../labs/runner/grading/result.js';
 import { unpackRecording } from '../../labs/runner/player/recording.js';
 import { findLab, type Lab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
@@ -46,8 +47,10 @@ describe.each(labs)('lab $number', (lab) => {
   });
 
   test('the wrong answers that a unit check catches get the same message as on the command line', async () => {
-    for (const { name, text, caughtBy, message } of readWrongAnswers(projectWorkspace, lab)) {
-      if (!caughtBy.startsWith('u') || /never returns|MB of memory/.test(message)) continue;
+    const answers = readWrongAnswers(projectWorkspace, lab).filter(
+      ({ caughtBy, message }) => caughtBy.startsWith('u') && !/never returns|MB of memory/.test(message),
+    );
+    for (const { name, text, caughtBy, message } of isExhaustive ? answers : answers.slice(0, 1)) {
       const run = await grade(lab, text, { only: [caughtBy] });
       // The browser's Buffer words its range errors differently.
       const expected = /out of range|outside buffer bounds/.test(message) ? 'RangeError' : message;

@@ -28,7 +28,7 @@ describeSite(
       await site.visit('/one-evening/', {}, async (page) => {
         expect(await page.locator('h1').textContent()).toBe('ZooKeeper in one evening');
         await page.goto(new URL('/search/?q=split+brain', page.url()).href);
-        await page.getByRole('link', { name: 'Two rules that allow split brain' }).waitFor();
+        await page.getByRole('link', { name: 'Two rules that allow split brain' }).first().waitFor();
       });
     });
 

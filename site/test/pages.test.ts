@@ -8,26 +8,27 @@ import { repositoryUrl } from '../repository.js';
 import { type ApiPage, dataNameOf } from '../src/reference/viewer/page-format.js';
 import { accessibilityProblems, describeSite, NARROW, pageReady, revealPredictions, WIDE } from './browser.js';
 
+/** Together they have most of the site's components. */
 const PAGES = [
   '/',
-  '/routes',
-  '/chapters/06-network-protocol',
   '/chapters/29-zab',
-  '/chapters/06-network-protocol/facts',
-  '/use-it-in-your-tests',
   '/api/zoowalk/locks',
   ...(repositoryUrl === null ? ['/source/chapters/06-network-protocol/framing.ts'] : []),
   '/playground',
+];
+
+/** axe is slow, so only the exhaustive run checks these. */
+const FURTHER_PAGES = [
+  '/routes',
+  '/chapters/06-network-protocol',
+  '/chapters/06-network-protocol/facts',
+  '/use-it-in-your-tests',
   '/stories/two-leaders',
   '/debugging-apache-zookeeper',
   '/famous-bugs',
   '/ours-and-apaches',
   '/glossary',
   '/search?q=session',
-];
-
-/** Further pages of those kinds, for the exhaustive run. */
-const FURTHER_PAGES = [
   '/one-evening',
   '/operations/limits',
   '/chapters/21-distributed-lock',
@@ -141,24 +142,31 @@ describeSite('navigation', (site) => {
     });
   });
 
-  test.each([
-    ['FR-02', /^Reference|^Facts/, '/chapters/06-network-protocol/facts/', 'FR-02'],
-    ['fencing token', /Glossary$/, '/glossary/', 'fencing-token'],
-    ['deleteRecursive', /The ZooKeeper class$/, '/api/zoowalk/client/', 'deleterecursive'],
-    ['FrameParser', /^API/, '/api/06-network-protocol/framing/', 'frameparser'],
-    ['Two leaders at once', /^Stories/, '/stories/two-leaders/', ''],
-    ['Lab 05', /^Labs$/, '/labs/05-jute/', ''],
-    ['use it in your tests', /^API$/, '/use-it-in-your-tests/', ''],
-  ])('a search for "%s" suggests the place that defines it', async (query, location, path, anchor) => {
+  // One visit, because each builds the index anew.
+  test('a search for a name suggests the place that defines it', async () => {
     await site.visit('/', {}, async (page) => {
-      const expected = `${new URL(page.url()).pathname}${path.slice(1)}${anchor && '#'}${anchor}`;
-      await focusSearch(page);
-      const index = (await suggestionsFor(page, query)).findIndex((suggestion) => location.test(suggestion));
-      expect(index).not.toBe(-1);
-      await page.locator('[class*="hitPath_"]').nth(index).click();
-      await page.waitForURL(/highlight=/);
-      const { pathname, hash } = new URL(page.url());
-      expect(pathname + hash).toBe(expected);
+      const base = new URL(page.url()).pathname;
+      for (const [query, location, path, anchor] of [
+        ['FR-02', /^Reference|^Facts/, '/chapters/06-network-protocol/facts/', 'FR-02'],
+        ['fencing token', /Glossary$/, '/glossary/', 'fencing-token'],
+        ['deleteRecursive', /The ZooKeeper class$/, '/api/zoowalk/client/', 'deleterecursive'],
+        ['FrameParser', /^API/, '/api/06-network-protocol/framing/', 'frameparser'],
+        ['Two leaders at once', /^Stories/, '/stories/two-leaders/', ''],
+        ['Lab 05', /^Labs$/, '/labs/05-jute/', ''],
+        ['use it in your tests', /^API$/, '/use-it-in-your-tests/', ''],
+      ] as const) {
+        await focusSearch(page);
+        const index = (await suggestionsFor(page, query)).findIndex((suggestion) => location.test(suggestion));
+        expect(index, query).not.toBe(-1);
+        await page.locator('[class*="hitPath_"]').nth(index).click();
+        await page.waitForURL(/highlight=/);
+        const { pathname, hash } = new URL(page.url());
+        expect(pathname + hash).toBe(`${base}${path.slice(1)}${anchor && '#'}${anchor}`);
+        const hero = page.locator('[class*="hero_"]').first();
+        await hero.waitFor({ state: 'detached' });
+        await page.goBack();
+        await hero.waitFor();
+      }
     });
   });
 

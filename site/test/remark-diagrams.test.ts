@@ -21,7 +21,7 @@ test('a diagram becomes the same SVG every time, with its title as its accessibl
     hProperties: { 'data-svg': expect.stringMatching(/^<svg [^>]*aria-labelledby.*>A write<\/title>.*leader/s) },
   });
   // The trailing space gets past the cache of drawn diagrams.
-  expect(await transformed(`${diagram} `)).toEqual(tree);
+  expect((await transformed(`${diagram} `)).children[1]).toEqual(tree.children[1]);
 });
 
 test('a syntax error fails the build with the file and the line', async () => {

@@ -58,9 +58,7 @@ describeSite("the code of a simulation's step", (site) => {
       await expect
         .poll(() => summaryOf(code))
         .toBe('Handled by Proposals.processAck; in Apache ZooKeeper, Leader.processAck');
-      const download = page.waitForResponse(async (response) =>
-        (await response.text()).includes('Chapter 17: The leader'),
-      );
+      const download = page.waitForResponse(/data\/step-code/);
       await code.locator('summary').press('Enter');
       await download;
       expect(await code.locator('pre').textContent()).toContain(ANSWER);

@@ -1,0 +1,30 @@
+# Tests the checks themselves once a week. "The exhaustive run" in CONTRIBUTING.md describes the parts.
+name: exhaustive
+
+on:
+  schedule:
+    - cron: '17 3 * * 0'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  exhaustive:
+    strategy:
+      fail-fast: false
+      matrix:
+        parts: [--skip answers, --only answers]
+    runs-on: ubuntu-latest
+    # Maven, the JDK and the peers that are not written in Java come from Debian's packages.
+    container:
+      image: node:20-bookworm
+      options: --init
+    timeout-minutes: 240
+    env:
+      ZOOWALK_REQUIRE_PEERS: '1'
+    steps:
+      - uses: actions/checkout@v5
+      - run: npm ci
+      - run: npm run setup:peers -- --all
+      - run: npm run test:exhaustive -- ${{ matrix.parts }}
