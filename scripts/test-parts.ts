@@ -1,5 +1,5 @@
 /**
- * The parts of `npm run test:all`, in order; `npm test` leaves out the long ones. The static checks before Vitest run in
+ * The parts of the test commands, in order; `npm test` leaves out the long ones. The static checks before Vitest run in
  * parallel, and so do the parts after it. Vitest runs alone: it needs the build, and keeps all cores busy.
  */
 

@@ -6,7 +6,7 @@
  * each other by file path. book.ts lists them.
  */
 import type { Config } from '@docusaurus/types';
-import { baseUrl, siteUrl } from '../scripts/site/address.node';
+import { baseUrl, isLocalBuild, siteUrl } from '../scripts/site/address.node';
 import { apiTopics } from './api-topics.mjs';
 import { allPages, chapters, chapterUrl, eveningPage, guides, labs, manual, sitePageUrl } from './book';
 import { darkCodeTheme, lightCodeTheme } from './code-theme';
@@ -65,7 +65,11 @@ const config: Config = {
     },
   },
   headTags: [{ tagName: 'script', attributes: {}, innerHTML: hideAnswersScript }],
-  clientModules: ['./src/highlight-anchor.ts', './src/empty-root.ts'],
+  clientModules: [
+    './src/highlight-anchor.ts',
+    './src/empty-root.ts',
+    ...(isLocalBuild ? ['./src/reload-if-stale.ts'] : []),
+  ],
   customFields: { searchRanks: searchRanks() },
   plugins: [
     headStart,

@@ -1,6 +1,6 @@
 /**
  * Builds links to view and edit source files, in the repository from package.json or ZOOWALK_REPOSITORY_URL (for
- * forks). Without a repository, the site serves the sources itself (plugins/sources.ts).
+ * forks). Without a repository, the site serves the sources itself (generate/source-pages.ts).
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

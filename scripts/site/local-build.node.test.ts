@@ -54,11 +54,22 @@ describe("the reader's build", () => {
   /** Each call of `start` is a new run of `npm run site` in the same checkout. */
   function createCheckout() {
     const directory = join(createFolder(), 'build');
-    const checkout = { version: '1', log: [] as string[], during: (_step: LocalStep, _build: LocalBuild): void => {} };
+    const checkout = {
+      version: '1',
+      isLocked: false,
+      log: [] as string[],
+      during: (_step: LocalStep, _build: LocalBuild): void => {},
+    };
     const start = (): LocalBuild => {
       const build: LocalBuild = new LocalBuild({
         directory,
         fingerprint: () => checkout.version,
+        async lock() {
+          await Promise.resolve();
+          if (checkout.isLocked) return null;
+          checkout.isLocked = true;
+          return () => (checkout.isLocked = false);
+        },
         async runStep(step) {
           checkout.log.push(`${step} ${checkout.version}: ${statusesOf(build)}`);
           mkdirSync(directory, { recursive: true });
@@ -70,7 +81,7 @@ describe("the reader's build", () => {
       });
       return build;
     };
-    return Object.assign(checkout, { start });
+    return Object.assign(checkout, { start, directory });
   }
 
   const statusesOf = (build: LocalBuild): string =>
@@ -97,6 +108,21 @@ describe("the reader's build", () => {
     checkout.version = '2';
     await (state === 'running' ? first : checkout.start()).update();
     expect(checkout.log).toEqual([...fullBuild('1'), ...fullBuild('2')]);
+  });
+
+  test('two runs at once build each part once', async () => {
+    const checkout = createCheckout();
+    await Promise.all([checkout.start().update(), checkout.start().update()]);
+    expect(checkout.log).toEqual(fullBuild('1'));
+  });
+
+  test('builds again if the build has been deleted', async () => {
+    const checkout = createCheckout();
+    const build = checkout.start();
+    await build.update();
+    rmSync(checkout.directory, { recursive: true });
+    await build.update();
+    expect(checkout.log).toEqual([...fullBuild('1'), ...fullBuild('1')]);
   });
 
   test('starts over after a pull in the middle of a step', async () => {

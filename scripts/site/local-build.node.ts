@@ -5,6 +5,7 @@
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Unlock } from '#commands/server/directory-lock.node.js';
 import type { Substitute } from './static-server.node.js';
 
 /** In order, with the URL paths that each step writes. The first match counts, from the last step backward. */
@@ -16,9 +17,11 @@ export type LocalStep = keyof typeof PATHS;
 export interface LocalBuildOptions {
   readonly directory: string;
   fingerprint(): string;
+  /** Keeps other processes from building. If one is, this resolves to null after a while. */
+  lock(): Promise<Unlock | null>;
   /** @throws {Error} with a message for the reader */
   runStep(step: LocalStep): Promise<void>;
-  /** Called before each step that can assume the book, and once more at the end. */
+  /** May be called more than once. */
   onBookReady(): void;
   onFailure(error: Error): void;
 }
@@ -35,12 +38,8 @@ export class LocalBuild {
 
   /** Builds whatever is out of date. After a failure, it tries again only when an input has changed. */
   update(): Promise<void> {
-    const fingerprint = this.options.fingerprint();
-    if (fingerprint !== this.latest) {
-      this.latest = fingerprint;
-      this.failure = null;
-      this.running ??= this.build().finally(() => (this.running = null));
-    }
+    this.refresh();
+    if (this.failure === null) this.running ??= this.build().finally(() => (this.running = null));
     return this.running ?? Promise.resolve();
   }
 
@@ -56,23 +55,37 @@ export class LocalBuild {
     return { status: 202, type: 'text/html; charset=utf-8', body: waitingPage(subject) };
   }
 
+  private refresh(): void {
+    const fingerprint = this.options.fingerprint();
+    if (fingerprint !== this.latest) this.failure = null;
+    this.latest = fingerprint;
+  }
+
   private async build(): Promise<void> {
-    const { directory, runStep, onBookReady, onFailure } = this.options;
-    for (;;) {
-      const fingerprint = this.latest;
+    const { lock, onBookReady, onFailure } = this.options;
+    while (this.failure === null) {
       const step = STEPS.find((each) => !this.isBuilt(each));
       if (step !== 'book') onBookReady();
       if (step === undefined) return;
-      try {
-        if (step === 'book') rmSync(directory, { recursive: true, force: true });
-        await runStep(step);
-        writeFileSync(this.stampOf(step), fingerprint);
-      } catch (error) {
-        // A step can fail because its inputs changed while it ran.
-        if (fingerprint !== this.latest) continue;
-        this.failure = error as Error;
-        return onFailure(this.failure);
-      }
+      const unlock = await lock();
+      if (unlock !== null) await this.run(step).finally(unlock);
+      // This also forgets a failure if the inputs changed while the step ran.
+      this.refresh();
+    }
+    onFailure(this.failure);
+  }
+
+  private async run(step: LocalStep): Promise<void> {
+    const { directory, runStep } = this.options;
+    // Another process may have had the lock just now.
+    if (this.isBuilt(step)) return;
+    const fingerprint = this.latest;
+    try {
+      if (step === 'book') rmSync(directory, { recursive: true, force: true });
+      await runStep(step);
+      writeFileSync(this.stampOf(step), fingerprint);
+    } catch (error) {
+      if (fingerprint === this.latest) this.failure = error as Error;
     }
   }
 

@@ -1,7 +1,7 @@
 /** Implements `npm run site`, `npm run site:build`, `npm run serve`, and the `site` part of `npm test`. */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { DEFAULT_PORT, serveToReader } from './read.node.js';
 import {
   BUILD_STEPS,
@@ -17,7 +17,11 @@ import { TEST_BASE_URL, testBuildDirectory } from './test-build.node.js';
 const program = new Command('npm run site --')
   .description('Serves the site. It is built at the first start, and again when the project has changed.')
   .enablePositionalOptions()
-  .option('-p, --port <port>', `the port (default: ${DEFAULT_PORT}, or the next free one)`, parsePort)
+  .addOption(
+    new Option('-p, --port <port>', `the port (default: ${DEFAULT_PORT}, or the next free one)`)
+      .env('PORT')
+      .argParser(parsePort),
+  )
   .option('--host <host>', 'the address to listen on; 0.0.0.0 lets other machines in', 'localhost')
   .option('--no-open', 'do not open a browser')
   .action(serveToReader);

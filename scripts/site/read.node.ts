@@ -1,6 +1,8 @@
 /** `npm run site`: serves the built site to a reader, and builds it first if the project has changed. */
 import { dirname, join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import open from 'open';
+import { lockDirectory, type Unlock } from '#commands/server/directory-lock.node.js';
 import { baseUrl } from './address.node.js';
 import { fingerprintOf } from './inputs.node.js';
 import { LocalBuild } from './local-build.node.js';
@@ -17,6 +19,7 @@ export interface ReadOptions {
 /** The browser keeps a reader's progress and lab work by address, so the port should stay the same. */
 export const DEFAULT_PORT: number = 3000;
 const MAX_PORT_ATTEMPTS = 20;
+const LOCK_RETRY_MS = 1000;
 const FIRST_PAGE = '/one-evening/';
 
 const directory = join(siteDirectory, 'build-local');
@@ -26,6 +29,7 @@ export async function serveToReader(options: ReadOptions): Promise<void> {
   const build = new LocalBuild({
     directory,
     fingerprint: () => fingerprintOf(dirname(siteDirectory)),
+    lock: createLock(),
     async runStep(step) {
       await installPackages();
       // Minifying and prerendering only make up for a slow network.
@@ -40,8 +44,10 @@ export async function serveToReader(options: ReadOptions): Promise<void> {
     },
     onFailure({ message }) {
       console.error(message);
+      console.error(
+        'Correct the error, and start npm run site again. After a git pull, npm ci may be all that it takes.',
+      );
       if (!isAnnounced) process.exit(1);
-      console.error('The pages that were built are still served. Correct the error, and reload the page.');
     },
   });
   const server = await listen(options, (path, isPage) => {
@@ -49,6 +55,19 @@ export async function serveToReader(options: ReadOptions): Promise<void> {
     return build.substituteFor(path);
   });
   await build.update();
+}
+
+/** Two runs in one checkout share the build, so only one may write it. */
+function createLock(): () => Promise<Unlock | null> {
+  let isReported = false;
+  return async () => {
+    // A file system without locks should not keep a reader from the book.
+    const unlock = await lockDirectory(siteDirectory).catch(() => () => {});
+    if (unlock !== null) return unlock;
+    if (!isReported) console.log('Another npm run site is building the site. This one waits for it.');
+    isReported = true;
+    return setTimeout(LOCK_RETRY_MS, null);
+  };
 }
 
 function announce(url: string, options: ReadOptions): void {

@@ -55,7 +55,7 @@ export async function serveDirectory(
     const path = pathname.slice(basePath.length);
     // Asset names contain a content hash, so they can be cached.
     const isAsset = path.startsWith('/assets/');
-    const answer = substitute(path, !isAsset && !/^\/(data|img)\//.test(path));
+    const answer = substitute(path, !isAsset && !/^\/(data\/|img\/|search-index)/.test(path));
     response.setHeader('cache-control', 'no-store');
     if (answer !== null) {
       response.writeHead(answer.status, { 'content-type': answer.type }).end(answer.body);

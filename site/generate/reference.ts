@@ -50,4 +50,4 @@ function writeHtmlFiles(outDir: string, urls: readonly string[]): void {
 const withoutContent = (html: string): string =>
   html
     .replace(/<(meta|link) data-rh=\S+ (?!name="?viewport|rel="?icon)[^>]*>/g, '')
-    .replace(/(<div id="?__docusaurus"?>).*/s, '$1</div><noscript>This page needs JavaScript.</noscript>');
+    .replace(/(<div id="?__docusaurus"?>).*/s, '<noscript>This page needs JavaScript.</noscript>$1</div>');

@@ -3,6 +3,7 @@ import type { Nodes, Root } from 'mdast';
 import type { VFile } from 'vfile';
 import { projectPath } from '../book';
 import { MAX_SECTION_DEPTH, type Section } from '../src/search/index-format';
+import type { ChapterFooterData } from './remark-chapter-footer';
 
 /** By the page's path in the project. The first section, above any such heading, has no heading of its own. */
 export const pageSections: Map<string, readonly Section[]> = new Map();
@@ -32,12 +33,25 @@ function textOf(node: Nodes): string {
   // The title is indexed apart, and so is each row of a table of facts.
   const isTitle = node.type === 'heading' && node.depth === 1;
   if (isTitle || (node.type === 'tableRow' && 'id' in propertiesOf(node)) || !('children' in node)) return '';
-  const question =
-    'attributes' in node && Array.isArray(node.attributes)
-      ? node.attributes.find((each) => 'name' in each && each.name === 'question')?.value
-      : undefined;
-  const own = [question, propertiesOf(node)['data-code']].filter((text) => typeof text === 'string');
+  const own = textsOfComponent(node);
   return [...own, ...node.children.map(textOf)].join(INLINE_PARENTS.test(node.type) ? '' : ' ');
+}
+
+/** What a listing, a chapter's list of files or a prediction question shows from its properties. */
+function textsOfComponent(node: Nodes): string[] {
+  const { 'data-code': code, 'data-foot': footer } = propertiesOf(node);
+  if (typeof code === 'string') return [code];
+  if (typeof footer === 'string')
+    return (JSON.parse(footer) as ChapterFooterData).files.flatMap(({ name, summary, apache }) => [
+      name,
+      summary,
+      ...apache,
+    ]);
+  if (node.type !== 'mdxJsxFlowElement' || node.name !== 'Predict') return [];
+  // The options are an expression: an array of quoted strings.
+  return node.attributes.map(({ value }) =>
+    typeof value === 'string' ? value : (value?.value.replace(/^\d+$|[[\]]|['"](?!\w)|(?<!\w)['"]/g, '') ?? ''),
+  );
 }
 
 const propertiesOf = ({ data }: Nodes): Readonly<Record<string, unknown>> => data?.hProperties ?? {};

@@ -21,7 +21,7 @@ const downloads = new Map<string, Download>();
 export function useData<Data>(name: string): Data | Status {
   const current = ExecutionEnvironment.canUseDOM ? (downloads.get(name) ?? start(name)) : null;
   const [, redraw] = useReducer((count: number) => count + 1, 0);
-  if (current !== null && current.result === undefined) use(current.answered);
+  if (current !== null) use(current.answered);
   const result = (current?.result ?? 'pending') as Data | Status;
   useEffect(() => {
     if (result === 'pending') void current?.finished.then(redraw);

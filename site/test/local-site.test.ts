@@ -27,7 +27,7 @@ describeSite(
     test('serves the evening, and a search of the whole book, as soon as it prints the address', async () => {
       await site.visit('/one-evening/', {}, async (page) => {
         expect(await page.locator('h1').textContent()).toBe('ZooKeeper in one evening');
-        await page.goto(new URL('/search/?q=split+brain', page.url()).href);
+        await page.goto(new URL('../search/?q=split+brain', page.url()).href);
         await page.getByRole('link', { name: 'Two rules that allow split brain' }).first().waitFor();
       });
     });
@@ -43,6 +43,18 @@ describeSite(
         await page.reload();
         await pageReady(page);
         expect(await page.evaluate(() => scrollY)).toBeGreaterThan(4000);
+      });
+    });
+
+    test('an open tab loads anew at its next link if the build has changed', async () => {
+      await site.visit('/glossary/', {}, async (page) => {
+        await Promise.all([page.waitForResponse(/\.built-book$/), page.reload()]);
+        await page.route('**/.built-book', (route) => route.fulfill({ body: 'another build' }));
+        await Promise.all([
+          page.waitForEvent('load'),
+          page.locator('.navbar').getByRole('link', { name: 'Stories' }).click(),
+        ]);
+        expect(page.url()).toMatch(/\/stories\/$/);
       });
     });
   },

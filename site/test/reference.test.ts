@@ -1,9 +1,10 @@
 /** Tests the viewer of source pages and API pages. */
 import type { Page } from 'playwright-core';
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { siteInputs } from '../../scripts/site/inputs.node.js';
 import { allPages, project } from '../book.js';
 import { allLinkedFiles } from '../plugins/linked-files.js';
+import { repositoryUrl } from '../repository.js';
 import { describeSite, NARROW } from './browser.js';
 
 const SOURCE = '/source/chapters/17-leader/proposals.ts/';
@@ -21,6 +22,8 @@ test('npm run site notices a change to any page, and to any file that a page lin
 });
 
 describeSite('a source page', (site) => {
+  beforeEach(({ skip }) => skip(repositoryUrl !== null, 'source links lead to the repository'));
+
   test('leads from a name to its definition, from an import to its file, and back', async () => {
     await site.visit(`${SOURCE}#L120`, {}, async (page) => {
       expect(await page.locator('#L120[data-named]').evaluate(isInView)).toBe(true);

@@ -25,7 +25,10 @@ interface SearchDocument {
 let indexes: Promise<unknown> | undefined;
 
 SearchWorker.prototype.lowLevelFetchIndexes = (baseUrl: string): Promise<unknown> => {
-  indexes ??= loadIndexes(baseUrl);
+  indexes ??= loadIndexes(baseUrl).catch((error) => {
+    indexes = undefined;
+    throw error;
+  });
   return indexes;
 };
 

@@ -23,8 +23,8 @@ export default function FactCoverage({ coverage }: { readonly coverage: readonly
       </p>
       <p>
         The table is counted from the tests' source code, so a fact has a test if a test cites it, whether or not that
-        test passes. After <code>npm run test:all</code>, <code>npm run facts</code> counts the facts that passing tests
-        proved, both for Zoowalk and for Apache's server.
+        test passes. After <code>npm run test:exhaustive</code>, <code>npm run facts</code> counts the facts that
+        passing tests proved, both for Zoowalk and for Apache's server.
       </p>
       <Table className={styles.coverage}>
         <thead>
