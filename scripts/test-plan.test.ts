@@ -70,9 +70,9 @@ test('named parts run in full, and nothing else runs', () => {
   expect(argsOf(selectPlan({ only: ['answers'] }), 'answers')?.at(-1)).toBe('--');
 });
 
-test('--skip-portable leaves out one Vitest project, and --exclude some files', () => {
-  const plan = selectPlan({ only: [VITEST], skipPortable: true, exclude: ['labs/**'] });
-  expect(argsOf(plan, VITEST)).toEqual(['run', '--project=!shared', '--exclude=labs/**']);
+test('--skip-portable leaves out one Vitest project', () => {
+  const plan = selectPlan({ only: [VITEST], skipPortable: true });
+  expect(argsOf(plan, VITEST)).toEqual(['run', '--project=!shared']);
 });
 
 test('the build ends before Vitest starts, and Vitest before the site', () => {

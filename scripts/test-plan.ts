@@ -13,8 +13,6 @@ export interface PlanOptions {
   readonly skipPortable?: boolean;
   /** Substrings of the paths of the only test files to run. */
   readonly filters?: readonly string[];
-  /** Glob patterns of test files to leave out. */
-  readonly exclude?: readonly string[];
   readonly peersAreRequired?: boolean;
 }
 
@@ -27,7 +25,7 @@ export interface TestPlan {
 }
 
 export function selectPlan(options: PlanOptions): TestPlan {
-  const { filters = [], skip = [], exclude = [], exhaustive = false } = options;
+  const { filters = [], skip = [], exhaustive = false } = options;
   const only = options.only ?? (filters.length > 0 ? [VITEST] : null);
   const plan = basePlan(options, only !== null);
   const runsByDefault = ({ runs }: TestPart): boolean => runs === undefined || (runs === 'if exhaustive' && exhaustive);
@@ -35,7 +33,7 @@ export function selectPlan(options: PlanOptions): TestPlan {
     (part) => (only?.includes(part.name) ?? runsByDefault(part)) && !skip.includes(part.name),
   );
   const projectFlags = options.skipPortable ? ['--project=!shared'] : [];
-  return { ...plan, parts: withArguments(parts, VITEST, [...projectFlags, ...excludeFlagsOf(exclude), ...filters]) };
+  return { ...plan, parts: withArguments(parts, VITEST, [...projectFlags, ...filters]) };
 }
 
 function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, hasNamedParts: boolean): TestPlan {

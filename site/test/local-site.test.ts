@@ -46,7 +46,7 @@ describeSite(
       });
     });
 
-    test('an open tab loads anew at its next link if the build has changed', async () => {
+    test('an open tab reloads at its next link if the build has changed', async () => {
       await site.visit('/glossary/', {}, async (page) => {
         await Promise.all([page.waitForResponse(/\.built-book$/), page.reload()]);
         await page.route('**/.built-book', (route) => route.fulfill({ body: 'another build' }));

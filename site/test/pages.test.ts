@@ -142,7 +142,7 @@ describeSite('navigation', (site) => {
     });
   });
 
-  // One visit, because each builds the index anew.
+  // One visit, because each builds the index again.
   test('a search for a name suggests the place that defines it', async () => {
     await site.visit('/', {}, async (page) => {
       const base = new URL(page.url()).pathname;
