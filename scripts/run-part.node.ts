@@ -68,10 +68,7 @@ async function runVitest(part: TestPart): Promise<Outcome> {
   rmSync(outcomeFile, { force: true });
   const exitCode = await run({ ...part, args: [...part.args, ...REPORTERS] });
   const outcome = existsSync(outcomeFile) ? (JSON.parse(readFileSync(outcomeFile, 'utf8')) as VitestOutcome) : null;
-  return {
-    counts: countsFromVitest(outcome, exitCode),
-    failures: outcome?.failures ?? [],
-  };
+  return { counts: countsFromVitest(outcome, exitCode), failures: outcome?.failures ?? [] };
 }
 
 /**

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import GithubSlugger from 'github-slugger';
 import { Marked, type MarkedToken, Parser, type Token, type Tokens } from 'marked';
+import { escapeHtml } from '../../chapters/26-monitoring/admin/ensemble-page';
 import { chapterUrl } from '../book';
 import { CHAPTER_REFERENCE, referencedChapter } from '../plugins/remark-chapters';
 import { FACT_ID, factProperties } from '../plugins/remark-facts';
@@ -122,5 +123,3 @@ function withReferences(html: string): string {
       return attributes.length === 0 ? id : `<fact-ref ${attributes.join(' ')}>${id}</fact-ref>`;
     });
 }
-
-const escapeHtml = (text: string): string => text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);

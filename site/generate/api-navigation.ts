@@ -32,8 +32,11 @@ export function apiSidebar(pages: readonly ConvertedPage[]): PropSidebar {
 const link = (label: string, url: string): PropSidebarItemLink => ({ type: 'link', label, href: routePath(url) });
 
 const category = (label: string, items: PropSidebarItemLink[]): PropSidebarItemCategory => ({
-  ...{ type: 'category', label, items },
-  ...{ collapsible: true, collapsed: true },
+  type: 'category',
+  label,
+  items,
+  collapsible: true,
+  collapsed: true,
 });
 
 /** Only the package's topics contribute their text. The book's internal files give their summary and the names that they declare. */

@@ -17,13 +17,14 @@ import { writeRedirects } from './redirects';
 import { sourceFiles, sourcePages } from './source-pages';
 
 export async function writeReference(outDir: string): Promise<void> {
-  const program = createProgram(sourceFiles());
+  const paths = sourceFiles();
+  const program = createProgram([...paths]);
   const api = convertApiPages(await apiMarkdown(program));
   writeData(outDir, API_SIDEBAR, apiSidebar(api));
   writeData(outDir, API_INDEX, api.map(indexApiPage));
   const pages = new Map<string, ReferencePage>([
     ...api.map(({ url, title, html }) => [url, { kind: 'api', title, html }] as const),
-    ...(repositoryUrl === null ? sourcePages(program) : []),
+    ...(repositoryUrl === null ? sourcePages(paths, program) : []),
   ]);
   for (const [url, page] of pages) writeData(outDir, dataNameOf(url), page);
   // The development server has no built pages, and starts the viewer itself.

@@ -13,13 +13,11 @@ import { definitionLinks } from './definitions';
 const ENTRY_POINTS = ['chapters/index.node.ts', 'chapters/client.node.ts'];
 
 /** Files and folders, relative to the project root. */
-export const sourceFiles = (): string[] => [
-  ...new Set([...ENTRY_POINTS, ...codePaths(), ...ADAPTERS.values(), ...allLinkedFiles()]),
-];
+export const sourceFiles = (): Set<string> =>
+  new Set([...ENTRY_POINTS, ...codePaths(), ...ADAPTERS.values(), ...allLinkedFiles()]);
 
 /** @returns the pages by URL path */
-export function sourcePages(program: ts.Program): Map<string, SourcePage> {
-  const paths = new Set(sourceFiles());
+export function sourcePages(paths: ReadonlySet<string>, program: ts.Program): Map<string, SourcePage> {
   const contentsOf = (path: string): Pick<SourcePage, 'text' | 'links'> => {
     const file = join(project, path);
     if (statSync(file).isDirectory()) return listFolder(path, paths);
