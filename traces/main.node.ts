@@ -1,6 +1,6 @@
 /** `npm run trace`: watches Apache ZooKeeper's real server take the path of a tour, beside Zoowalk. */
-import { Command, InvalidArgumentError, Option } from 'commander';
-import { parseSeconds } from '#runtime/node/option-parsers.node.js';
+import { Command, Option } from 'commander';
+import { integerBetween, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { createClassArchive } from '#testing/peers/java.node.js';
 import { assertJdkInstalled, resolveJavaPeers } from '#testing/peers/maven.node.js';
 import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
@@ -38,10 +38,10 @@ const program = new Command('npm run trace')
   )
   .argument('[scenario]')
   .option('--detail', 'show every step, with its call stack')
-  .option('--context <lines>', "the number of Java lines before and after a step's own", integerUpTo(1000), 1)
+  .option('--context <lines>', "the number of Java lines before and after a step's own", integerBetween(0, 1000), 1)
   .option('--source <directory>', 'read the Java lines from this checkout of the same release')
   .addOption(new Option('--debug [process]', 'wait for your own debugger instead of tracing').conflicts('save'))
-  .option('--port <port>', 'the port for that debugger', integerUpTo(65535), 5005)
+  .option('--port <port>', 'the port for that debugger', integerBetween(0, 65535), 5005)
   .option('--save', "record the site's trace again; without a scenario, all of them")
   .option('--jitter', 'delay the threads at random, to test that the order of the steps is not luck')
   .option('--timeout <seconds>', 'the longest wait for a step', parseSeconds, HANG_TIMEOUT_MS / 1000)
@@ -148,12 +148,4 @@ function assertNoFlagWasSwallowed(name: string | undefined): void {
   throw new Error(
     `npm did not pass on ${swallowed.long}. Put -- before it: npm run trace ${name ? `${name} ` : ''}-- ${swallowed.flags}`,
   );
-}
-
-function integerUpTo(max: number): (text: string) => number {
-  return (text) => {
-    if (!/^\d+$/.test(text) || Number(text) > max)
-      throw new InvalidArgumentError(`Expected an integer from 0 to ${max}.`);
-    return Number(text);
-  };
 }

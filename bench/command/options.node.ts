@@ -1,5 +1,6 @@
 /** The command line of `npm run bench`: its options, their help text, and the combinations that are usage errors. */
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { integerBetween, numberBetween } from '#runtime/node/option-parsers.node.js';
 import { type Load, parseLoad } from '../load/load-plan.js';
 import { MIN_FIRST_WARM_UP_SECONDS, type Overrides, SCALING_FLAGS } from '../page/plan.js';
 import {
@@ -180,7 +181,7 @@ function addLoadOptions(command: Command): void {
     .option(
       '--rate <number>',
       'send this many requests per second in total (open loop), and measure latency from the time at which each was due',
-      parseNumber(1, 10_000_000, true),
+      integerBetween(1, 10_000_000),
     )
     .option('--per-role', 'run each load separately on the leader, a follower and an observer; requires --members')
     .addOption(
@@ -189,34 +190,34 @@ function addLoadOptions(command: Command): void {
         'the fault in failover: the leader is killed (default), or it can send but not receive',
       ).choices(failoverFaults),
     )
-    .option('--waiters <number>', 'number of waiters in lock', parseNumber(1, 10_000, true), 1000)
+    .option('--waiters <number>', 'number of waiters in lock', integerBetween(1, 10_000), 1000)
     .addOption(
       new Option('--watchers <list>', 'comma-separated numbers of watching sessions in fanout')
-        .argParser((text) => text.split(',').map(parseNumber(1, 60_000, true)))
+        .argParser((text) => text.split(',').map(integerBetween(1, 60_000)))
         .default([1000, 10_000], '1000,10000'),
     )
     .option(
       '--nodes <number>',
       'number of znodes in restart and storage',
-      parseNumber(1000, 100_000_000, true),
+      integerBetween(1000, 100_000_000),
       DEFAULT_NODES,
     )
     .option(
       '--rounds <number>',
       `number of rounds (default: ${rounds}, or ${startUpRounds} for startup, failover and fanout)`,
-      parseNumber(1, 1000, true),
+      integerBetween(1, 1000),
     )
-    .option('--seconds <number>', 'measured duration of each run', parseNumber(0.1, 3600), measuredSeconds)
+    .option('--seconds <number>', 'measured duration of each run', numberBetween(0.1, 3600), measuredSeconds)
     .option(
       '--warm-up <seconds>',
       'unmeasured warm-up before each run, at the same load',
-      parseNumber(0, 3600),
+      numberBetween(0, 3600),
       warmUpSeconds,
     )
     .option(
       '--first-warm-up <seconds>',
       'unmeasured warm-up of each newly started server in a workload',
-      parseNumber(MIN_FIRST_WARM_UP_SECONDS, 3600),
+      numberBetween(MIN_FIRST_WARM_UP_SECONDS, 3600),
       DEFAULT_SETTINGS.firstWarmUpSeconds,
     );
 }
@@ -240,13 +241,5 @@ function toArgParser<T>(parse: (text: string) => T): (text: string) => T {
     } catch (error) {
       throw new InvalidArgumentError((error as Error).message);
     }
-  };
-}
-
-function parseNumber(min: number, max: number, isInteger = false): (text: string) => number {
-  return (text) => {
-    const value = text.trim() === '' ? Number.NaN : Number(text);
-    if (value >= min && value <= max && (!isInteger || Number.isInteger(value))) return value;
-    throw new InvalidArgumentError(`Expected ${isInteger ? 'an integer' : 'a number'} from ${min} to ${max}.`);
   };
 }

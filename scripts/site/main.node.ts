@@ -1,7 +1,8 @@
 /** Implements `npm run site`, `npm run site:build`, `npm run serve`, and the `site` part of `npm test`. */
 import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
+import { integerBetween } from '#runtime/node/option-parsers.node.js';
 import { DEFAULT_PORT, serveToReader } from './read.node.js';
 import {
   BUILD_STEPS,
@@ -20,7 +21,7 @@ const program = new Command('npm run site --')
   .addOption(
     new Option('-p, --port <port>', `the port (default: ${DEFAULT_PORT}, or the next free one)`)
       .env('PORT')
-      .argParser(parsePort),
+      .argParser(integerBetween(0, 65_535)),
   )
   .option('--host <host>', 'the address to listen on; 0.0.0.0 lets other machines in', 'localhost')
   .option('--no-open', 'do not open a browser')
@@ -87,10 +88,4 @@ async function startDevelopmentServer(args: readonly string[]): Promise<void> {
 
 function runTests(args: readonly string[]): Promise<void> {
   return run('vitest', ['run', '--config', join(siteDirectory, 'vitest.config.mts'), ...args]);
-}
-
-function parsePort(text: string): number {
-  if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535)
-    throw new InvalidArgumentError('Expected a number from 0 to 65535.');
-  return Number(text);
 }

@@ -45,7 +45,7 @@ export async function serveToReader(options: ReadOptions): Promise<void> {
     onFailure({ message }) {
       console.error(message);
       console.error(
-        'Correct the error, and start npm run site again. After a git pull, npm ci may be all that it takes.',
+        'Correct the error, and start npm run site again.\nAfter a git pull, npm ci may be all that it takes.',
       );
       if (!isAnnounced) process.exit(1);
     },
@@ -90,7 +90,7 @@ async function listen(
           `Cannot serve on port ${port} of ${host}: ${message}\nChoose another: npm run site -- --port ${port + 1}`,
         );
       console.log(
-        `Port ${port} is in use. On another port, the browser does not show the progress that it saved for this one.`,
+        `Port ${port} is in use.\nOn another port, the browser does not show the progress saved for this one.`,
       );
     }
   }

@@ -3,7 +3,7 @@
  *
  * @apache zkSnapShotToolkit.sh, zkSnapshotRecursiveSummaryToolkit.sh, zkSnapshotComparer.sh
  */
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
 import { dumpSnapshot } from '#20-data-files/dump/dump-snapshot.js';
 import { type CommandContext, FilesError, type Terminal } from '#commands/files/command-context.node.js';
 import { withSource } from '#commands/files/file-source.node.js';
@@ -15,6 +15,7 @@ import { readBranchSizes } from '#commands/files/snapshot/snapshot-sizes.js';
 import { ncduLines, summarize, summaryLines } from '#commands/files/snapshot/snapshot-summary.js';
 import { readBreadthFirst, readDepthFirst } from '#commands/files/snapshot/sorted-nodes.node.js';
 import { formatJavaDate } from '#commands/java-date.js';
+import { parseCount } from '#runtime/node/option-parsers.node.js';
 
 // ------------------------------------------------------------------------------------------------ one snapshot
 
@@ -59,19 +60,13 @@ export const summaryCommand = ({ action, terminal }: CommandContext): Command =>
     .description('print the node count and data size of each subtree of a snapshot')
     .argument('<file>', 'a snapshot')
     .argument('[node]', 'the path to start from', '/')
-    .argument('[depth]', 'the maximum depth below that path; 0 for no limit', parseCountArgument, 0)
+    .argument('[depth]', 'the maximum depth below that path; 0 for no limit', parseCount, 0)
     .option('--json', 'print one JSON object per subtree')
     .action(
       action((file: string, from: string, depth: number, { json = false }: { readonly json?: boolean }) =>
         runSummaryCommand(file, from, depth, json, terminal),
       ),
     );
-
-/** @throws {InvalidArgumentError} */
-function parseCountArgument(text: string): number {
-  if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError('Expected a non-negative integer.');
-  return Number(text);
-}
 
 function runSummaryCommand(file: string, from: string, depth: number, json: boolean, { out }: Terminal): void {
   const node = readBranchSizes((use) => withSource(file, use), from, depth).get(from);
@@ -98,12 +93,12 @@ export const compareCommand = ({ action, terminal }: CommandContext): Command =>
     .option(
       '-b, --bytes <bytes>',
       'compare subtree sizes, and print subtrees that differ by more than this many bytes',
-      parseCountArgument,
+      parseCount,
     )
     .option(
       '-n, --nodes <count>',
       'compare subtree sizes, and print subtrees that differ by more than this many nodes',
-      parseCountArgument,
+      parseCount,
     )
     .option('-d, --debug', 'compare subtree sizes, and print each step of the comparison')
     .option('-i, --interactive', 'compare subtree sizes, and prompt before each level of the tree')

@@ -1,4 +1,4 @@
-/** Parses the command-line options that the simulator and the long tests share. */
+/** Parses the command-line options that several commands share. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { InvalidArgumentError } from 'commander';
@@ -10,6 +10,14 @@ export function parseCount(text: string): number {
   return Number(text);
 }
 
+export function integerBetween(min: number, max: number): (text: string) => number {
+  return rangeParser('an integer', Number.isInteger, min, max);
+}
+
+export function numberBetween(min: number, max: number): (text: string) => number {
+  return rangeParser('a number', Number.isFinite, min, max);
+}
+
 export function parseSeconds(text: string): number {
   const [, count, unit = ''] = /^(\d{1,9})([smh]?)$/.exec(text) ?? [];
   if (count === undefined) throw new InvalidArgumentError('Expected seconds, minutes or hours: 600, 10m or 2h.');
@@ -19,4 +27,17 @@ export function parseSeconds(text: string): number {
 export function parseFile(path: string): string {
   if (!existsSync(path)) throw new InvalidArgumentError('No such file. Name the dist/zoowalk.js of a build.');
   return resolve(path);
+}
+
+function rangeParser(
+  kind: string,
+  isKind: (value: number) => boolean,
+  min: number,
+  max: number,
+): (text: string) => number {
+  return (text) => {
+    const value = text.trim() === '' ? Number.NaN : Number(text);
+    if (isKind(value) && value >= min && value <= max) return value;
+    throw new InvalidArgumentError(`Expected ${kind} from ${min} to ${max}.`);
+  };
 }

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { integerBetween, numberBetween } from '#runtime/node/option-parsers.node.js';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { findLab, type Lab, LabError, namesOf, projectRoot, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
@@ -135,13 +136,8 @@ export function createProgram(labs: readonly Lab[]): Command {
     await view(lab, options);
   });
   addReplayCommand('debug', 'run a check without time limits, and wait for a debugger')
-    .option('--step <number>', 'stop at this step of the replay, instead of at the start', parseInRange(1, 1e9, true))
-    .option(
-      '--port <port>',
-      "the inspector's port on 127.0.0.1; 0 for any free one",
-      parseInRange(0, 65_535, true),
-      9229,
-    )
+    .option('--step <number>', 'stop at this step of the replay, instead of at the start', integerBetween(1, 1e9))
+    .option('--port <port>', "the inspector's port on 127.0.0.1; 0 for any free one", integerBetween(0, 65_535), 9229)
     .action(debug);
   addCommand('hint', 'show the next hint')
     .argument('<lab>', 'the lab number', parseLab)
@@ -173,8 +169,8 @@ export function createProgram(labs: readonly Lab[]): Command {
   addCommand('bench', "compare a real server that runs your file with the reference's")
     .argument('<lab>', 'the lab number', parseLab)
     .addOption(new Option('--vs <server>', 'also measure this server').choices(['apache']))
-    .option('--rounds <count>', 'how often to measure each', parseInRange(1, 100, true), 3)
-    .option('--seconds <seconds>', 'the length of a round', parseInRange(0.1, 600, false), 2)
+    .option('--rounds <count>', 'how often to measure each', integerBetween(1, 100), 3)
+    .option('--seconds <seconds>', 'the length of a round', numberBetween(0.1, 600), 2)
     .option('--json', 'print every round as JSON')
     .action(async (lab, options) => {
       // Imported lazily, like the finale.
@@ -290,13 +286,5 @@ function parseSeed(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   throw new InvalidArgumentError('The seed must be a whole number.');
 }
-
-const parseInRange =
-  (min: number, max: number, isInteger: boolean) =>
-  (text: string): number => {
-    const value = Number(text);
-    if (value >= min && value <= max && (!isInteger || Number.isInteger(value))) return value;
-    throw new InvalidArgumentError(`Expected a ${isInteger ? 'whole ' : ''}number from ${min} to ${max}.`);
-  };
 
 export { LabError };

@@ -1,7 +1,7 @@
 /** `zoowalk ensemble [count]`: runs a local ensemble that can be watched, killed and partitioned interactively. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
@@ -13,6 +13,7 @@ import { type Properties, propertyOption } from '#commands/server/property-optio
 import { waitForShutdownSignal } from '#commands/server/shutdown-signal.node.js';
 import { launchEnsemble } from '#commands/server/start-ensemble.node.js';
 import { formatTestModeHelp, runTestMode, TEST_OPTION_HELP } from '#commands/server/test-mode/test-mode.node.js';
+import { integerBetween } from '#runtime/node/option-parsers.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 
@@ -44,11 +45,11 @@ export function ensembleCommand(exit: (code: number) => void): Command {
       'Runs an ensemble on this machine and shows the state of each server. You can kill, restart and partition the servers ' +
         'interactively.',
     )
-    .argument('[count]', 'number of servers', integerInRange(2, 9), 3)
+    .argument('[count]', 'number of servers', integerBetween(2, 9), 3)
     .option(
       '-p, --port <number>',
       'client port of the first server; the others use the following ports; 0 picks free ports',
-      integerInRange(0, 60_000),
+      integerBetween(0, 60_000),
       DEFAULT_PORT,
     )
     .option('-d, --data <directory>', "directory for the servers' data", DEFAULT_DATA_DIR)
@@ -59,14 +60,6 @@ export function ensembleCommand(exit: (code: number) => void): Command {
       const isGiven = (name: keyof EnsembleOptions): boolean => command.getOptionValueSource(name) === 'cli';
       exit(await (options.test ? runTestEnsemble(count, options, isGiven) : runEnsemble(count, options)));
     });
-}
-
-function integerInRange(min: number, max: number): (text: string) => number {
-  return (text) => {
-    const number = /^\d+$/.test(text) ? Number(text) : Number.NaN;
-    if (number >= min && number <= max) return number;
-    throw new InvalidArgumentError(`Expected an integer from ${min} to ${max}.`);
-  };
 }
 
 /** @returns the exit code */
