@@ -14,13 +14,19 @@ const ENTRY_POINTS = ['chapters/index.node.ts', 'chapters/client.node.ts'];
 
 /** Files and folders, relative to the project root. */
 export const sourceFiles = (): Set<string> =>
-  new Set([...ENTRY_POINTS, ...codePaths(), ...ADAPTERS.values(), ...allLinkedFiles()]);
+  new Set([...ENTRY_POINTS, ...codePaths(), ...ADAPTERS.values(), ...allLinkedFiles().flatMap(withEntries)]);
+
+/** A linked folder brings its entries, so that its page leads somewhere. */
+const withEntries = (path: string): string[] =>
+  isFolder(path) ? [path, ...readdirSync(join(project, path)).map((name) => `${path}/${name}`)] : [path];
+
+const isFolder = (path: string): boolean => statSync(join(project, path)).isDirectory();
 
 /** @returns the pages by URL path */
 export function sourcePages(paths: ReadonlySet<string>, program: ts.Program): Map<string, SourcePage> {
   const contentsOf = (path: string): Pick<SourcePage, 'text' | 'links'> => {
+    if (isFolder(path)) return listFolder(path, paths);
     const file = join(project, path);
-    if (statSync(file).isDirectory()) return listFolder(path, paths);
     const source = program.getSourceFile(file);
     const links = source === undefined ? [] : definitionLinks(program.getTypeChecker(), source, paths);
     return { text: readFileSync(file, 'utf8').replaceAll('\r\n', '\n'), links };

@@ -61,6 +61,13 @@ describeSite('a source page', (site) => {
     });
   });
 
+  test('of a folder leads to its files', async () => {
+    await site.visit('/source/deploy/', {}, async (page) => {
+      await page.getByRole('link', { name: 'zoowalk.service' }).click();
+      await page.getByText('ExecStart=').waitFor();
+    });
+  });
+
   test('fits 45 characters on a line of a phone', async () => {
     await site.visit(SOURCE, { viewport: NARROW }, async (page) => {
       const wrapped = await page.locator('pre code').evaluateAll((lines) => {
