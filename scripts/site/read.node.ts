@@ -87,7 +87,7 @@ async function listen(
       const { code, message } = error as NodeJS.ErrnoException;
       if (code !== 'EADDRINUSE' || chosen !== undefined || port === DEFAULT_PORT + MAX_PORT_ATTEMPTS)
         throw new ProgramError(
-          `Cannot serve on port ${port} of ${host}: ${message}\nChoose another: npm run site -- --port ${port + 1}`,
+          `Cannot serve on port ${port} of ${host}:\n${message}\nChoose another: npm run site -- --port ${port + 1}`,
         );
       console.log(
         `Port ${port} is in use.\nOn another port, the browser does not show the progress saved for this one.`,
