@@ -1,6 +1,6 @@
 /** The command line of `npm run bench`: its options, their help text, and the combinations that are usage errors. */
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { integerBetween, numberBetween } from '#runtime/node/option-parsers.node.js';
+import { numberBetween } from '#runtime/node/option-parsers.node.js';
 import { type Load, parseLoad } from '../load/load-plan.js';
 import { MIN_FIRST_WARM_UP_SECONDS, type Overrides, SCALING_FLAGS } from '../page/plan.js';
 import {
@@ -181,7 +181,7 @@ function addLoadOptions(command: Command): void {
     .option(
       '--rate <number>',
       'send this many requests per second in total (open loop), and measure latency from the time at which each was due',
-      integerBetween(1, 10_000_000),
+      numberBetween(1, 10_000_000, { isInteger: true }),
     )
     .option('--per-role', 'run each load separately on the leader, a follower and an observer; requires --members')
     .addOption(
@@ -190,22 +190,22 @@ function addLoadOptions(command: Command): void {
         'the fault in failover: the leader is killed (default), or it can send but not receive',
       ).choices(failoverFaults),
     )
-    .option('--waiters <number>', 'number of waiters in lock', integerBetween(1, 10_000), 1000)
+    .option('--waiters <number>', 'number of waiters in lock', numberBetween(1, 10_000, { isInteger: true }), 1000)
     .addOption(
       new Option('--watchers <list>', 'comma-separated numbers of watching sessions in fanout')
-        .argParser((text) => text.split(',').map(integerBetween(1, 60_000)))
+        .argParser((text) => text.split(',').map(numberBetween(1, 60_000, { isInteger: true })))
         .default([1000, 10_000], '1000,10000'),
     )
     .option(
       '--nodes <number>',
       'number of znodes in restart and storage',
-      integerBetween(1000, 100_000_000),
+      numberBetween(1000, 100_000_000, { isInteger: true }),
       DEFAULT_NODES,
     )
     .option(
       '--rounds <number>',
       `number of rounds (default: ${rounds}, or ${startUpRounds} for startup, failover and fanout)`,
-      integerBetween(1, 1000),
+      numberBetween(1, 1000, { isInteger: true }),
     )
     .option('--seconds <number>', 'measured duration of each run', numberBetween(0.1, 3600), measuredSeconds)
     .option(

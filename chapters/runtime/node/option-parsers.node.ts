@@ -10,12 +10,19 @@ export function parseCount(text: string): number {
   return Number(text);
 }
 
+/** Accepts only digits. */
 export function integerBetween(min: number, max: number): (text: string) => number {
-  return rangeParser('an integer', Number.isInteger, min, max);
+  const parse = numberBetween(min, max, { isInteger: true });
+  return (text) => parse(/^\d+$/.test(text) ? text : '');
 }
 
-export function numberBetween(min: number, max: number): (text: string) => number {
-  return rangeParser('a number', Number.isFinite, min, max);
+/** Accepts any notation of JavaScript, such as `1e6`. */
+export function numberBetween(min: number, max: number, { isInteger = false } = {}): (text: string) => number {
+  return (text) => {
+    const value = text.trim() === '' ? Number.NaN : Number(text);
+    if (value >= min && value <= max && (!isInteger || Number.isInteger(value))) return value;
+    throw new InvalidArgumentError(`Expected ${isInteger ? 'an integer' : 'a number'} from ${min} to ${max}.`);
+  };
 }
 
 export function parseSeconds(text: string): number {
@@ -27,17 +34,4 @@ export function parseSeconds(text: string): number {
 export function parseFile(path: string): string {
   if (!existsSync(path)) throw new InvalidArgumentError('No such file. Name the dist/zoowalk.js of a build.');
   return resolve(path);
-}
-
-function rangeParser(
-  kind: string,
-  isKind: (value: number) => boolean,
-  min: number,
-  max: number,
-): (text: string) => number {
-  return (text) => {
-    const value = text.trim() === '' ? Number.NaN : Number(text);
-    if (isKind(value) && value >= min && value <= max) return value;
-    throw new InvalidArgumentError(`Expected ${kind} from ${min} to ${max}.`);
-  };
 }

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { integerBetween, numberBetween } from '#runtime/node/option-parsers.node.js';
+import { numberBetween } from '#runtime/node/option-parsers.node.js';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { findLab, type Lab, LabError, namesOf, projectRoot, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
@@ -136,8 +136,17 @@ export function createProgram(labs: readonly Lab[]): Command {
     await view(lab, options);
   });
   addReplayCommand('debug', 'run a check without time limits, and wait for a debugger')
-    .option('--step <number>', 'stop at this step of the replay, instead of at the start', integerBetween(1, 1e9))
-    .option('--port <port>', "the inspector's port on 127.0.0.1; 0 for any free one", integerBetween(0, 65_535), 9229)
+    .option(
+      '--step <number>',
+      'stop at this step of the replay, instead of at the start',
+      numberBetween(1, 1e9, { isInteger: true }),
+    )
+    .option(
+      '--port <port>',
+      "the inspector's port on 127.0.0.1; 0 for any free one",
+      numberBetween(0, 65_535, { isInteger: true }),
+      9229,
+    )
     .action(debug);
   addCommand('hint', 'show the next hint')
     .argument('<lab>', 'the lab number', parseLab)
@@ -169,7 +178,7 @@ export function createProgram(labs: readonly Lab[]): Command {
   addCommand('bench', "compare a real server that runs your file with the reference's")
     .argument('<lab>', 'the lab number', parseLab)
     .addOption(new Option('--vs <server>', 'also measure this server').choices(['apache']))
-    .option('--rounds <count>', 'how often to measure each', integerBetween(1, 100), 3)
+    .option('--rounds <count>', 'how often to measure each', numberBetween(1, 100, { isInteger: true }), 3)
     .option('--seconds <seconds>', 'the length of a round', numberBetween(0.1, 600), 2)
     .option('--json', 'print every round as JSON')
     .action(async (lab, options) => {
