@@ -46,7 +46,8 @@ function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, ha
 function productPlan(): TestPlan {
   const descriptions = [
     "the conformance tests' runs on Apache's server",
-    "the labs' other right and wrong answers, partial starters and mutants, and the cases of npm run bug",
+    "the labs' other right and wrong answers, partial starters and mutants",
+    'the cases of npm run bug',
     "the tests of the simulator's checkers and of the test harness",
     'accessibility and layout checks of further pages',
     'further seeds and inputs for the slowest tests',
