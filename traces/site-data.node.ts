@@ -1,7 +1,4 @@
-/**
- * Prints, as JSON, the traces that the given pages play. The site's build runs it in a process of its own
- * (site/generate/traces.ts), because Docusaurus's module loader cannot resolve the scenarios' imports.
- */
+/** Loads the traces that a page plays, for the site's build (site/generate/traces.ts). */
 import { readFileSync } from 'node:fs';
 import { loadScenario, loadTrace, scenarioNames } from './catalog.node.js';
 import { isAtStop, type Stop, scenariosIn, toursIn } from './tours.js';
@@ -19,14 +16,7 @@ export interface TourStep extends TraceStep {
   readonly ourLine: number | null;
 }
 
-try {
-  console.log(JSON.stringify(await Promise.all(process.argv.slice(2).map(tracesOfPage))));
-} catch (error) {
-  console.error((error as Error).message);
-  process.exitCode = 1;
-}
-
-async function tracesOfPage(path: string): Promise<TourTrace[]> {
+export async function tracesOfPage(path: string): Promise<TourTrace[]> {
   const text = readFileSync(path, 'utf8');
   const stops = toursIn(text).flat();
   return Promise.all(scenariosIn(text).map((name) => loadTourTrace(name, stops))).catch((error: Error) => {

@@ -27,7 +27,7 @@ async function writeDiagrams(outDir: string, page: string): Promise<void> {
 
 async function writeCode(outDir: string): Promise<void> {
   writeData(outDir, 'step-code', extractStepCode(allHandlers));
-  writeTraces(outDir);
+  await writeTraces(outDir);
   const library = await compileLibrary();
   writeData(outDir, 'lab-library', library.shared);
   for (const [folder, modules] of library.labs) writeData(outDir, `lab-checks/${folder}`, modules);
@@ -36,8 +36,8 @@ async function writeCode(outDir: string): Promise<void> {
 }
 
 /** A trace and Zoowalk's code for its steps are separate files, because the player shows the code only on request. */
-function writeTraces(outDir: string): void {
-  const traces = loadTraces(chapters.map(({ page }) => page)).flatMap((pageTraces, index) =>
+async function writeTraces(outDir: string): Promise<void> {
+  const traces = (await loadTraces(chapters.map(({ page }) => page))).flatMap((pageTraces, index) =>
     pageTraces.map((trace) => ({ trace, name: `traces/${chapters[index]?.folder}.${trace.name}` })),
   );
   const code = extractCode(traces.map(({ trace }) => trace));

@@ -2,9 +2,8 @@
  * Loads the traces that the chapters play, and Zoowalk's code for their steps. An unknown scenario, a stale recording or a
  * missing function fails the build.
  */
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import type { TourStep, TourTrace } from '../../traces/site-data.node';
 import { project } from '../book';
 import { formatAhead, formatForBook } from '../plugins/format-code';
@@ -33,16 +32,11 @@ export type TraceCode = readonly (StepListing | null)[];
 type FileListings = (line: number) => StepListing;
 
 /** @returns the traces of each page */
-export function loadTraces(pages: readonly string[]): PlayerTrace[][] {
-  const { status, stdout, stderr, error } = spawnSync(
-    process.execPath,
-    ['--import', 'tsx', 'traces/site-data.node.ts', ...pages],
-    { cwd: project, encoding: 'utf8', maxBuffer: Number.POSITIVE_INFINITY },
-  );
-  if (status !== 0) throw error ?? new Error(stderr.trim());
-  return (JSON.parse(stdout) as TourTrace[][]).map((pageTraces) =>
-    pageTraces.map((trace) => ({ ...trace, steps: trace.steps.map(withUrl) })),
-  );
+export async function loadTraces(pages: readonly string[]): Promise<PlayerTrace[][]> {
+  // The site is CommonJS, and the scenarios are ES modules.
+  const { tracesOfPage } = await import('../../traces/site-data.node.js');
+  const traces = await Promise.all(pages.map((page) => tracesOfPage(resolve(project, page))));
+  return traces.map((pageTraces) => pageTraces.map((trace) => ({ ...trace, steps: trace.steps.map(withUrl) })));
 }
 
 /** @returns the code of each trace */

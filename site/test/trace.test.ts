@@ -41,12 +41,14 @@ const captionOf = (player: Locator): Promise<string | null> =>
   player.locator('[data-caption] > p').last().textContent();
 const sliderOf = (player: Locator): Locator => player.getByRole('slider', { name: 'Step', exact: true });
 
-test('an unknown scenario fails the build, with the page and the known names', () => {
+test('an unknown scenario fails the build, with the page and the known names', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'zoowalk-trace-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const page = join(directory, 'index.mdx');
   writeFileSync(page, '<Trace scenarios="wirte" />\n');
-  expect(() => loadTraces([page])).toThrow(/index\.mdx: unknown scenario "wirte"; traces\/scenarios\/ has .*write/);
+  await expect(loadTraces([page])).rejects.toThrow(
+    /index\.mdx: unknown scenario "wirte"; traces\/scenarios\/ has .*write/,
+  );
 });
 
 describeSite('the trace player', (site) => {
