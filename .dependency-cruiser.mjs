@@ -7,7 +7,7 @@
 
 /** Lowest first. A folder is a chapter number or a path below chapters/. */
 const BASE_LAYERS = [
-  { name: 'world', folders: ['00', 'runtime', 'security/tls', 'simulator/world'] },
+  { name: 'world', folders: ['00', 'runtime', 'security/tls'] },
   { name: 'wire', folders: ['04', '05', '06', 'security/sasl'] },
 ];
 const SERVER_LAYERS = [
@@ -39,11 +39,10 @@ const CLIENT_LAYERS = [
 /** Other protocols, which exist only to be compared with Zab in the simulator. */
 const THEORY_LAYERS = [...BASE_LAYERS, { name: 'theory', folders: ['28', '30', '33'] }];
 
-const TESTS = ['\\.test\\.ts$', '^chapters/testing/'];
-/** Code that assembles the layers into a program or a simulation, and so may import all of them. */
+const TESTS = ['\\.test\\.ts$', '^tests/'];
+/** Code that assembles the layers into a program, and so may import all of them. */
 const COMPOSITION_ROOTS = [
-  '^chapters/(commands|simulator/cluster|simulator/player)/',
-  '^chapters/[0-9][^/]+/(scenarios|simulation)/',
+  '^chapters/commands/',
   '^chapters/(index|client|zoowalk)\\.node\\.ts$',
   // The book's first program uses the client, as a reader's program would.
   '^chapters/00-[^/]+/payout-worker\\.ts$',
@@ -77,6 +76,13 @@ export default {
     ...layerRules(CLIENT_LAYERS, BASE_LAYERS.length),
     ...layerRules(THEORY_LAYERS, BASE_LAYERS.length),
     {
+      name: 'simulated-world',
+      severity: 'error',
+      comment: 'The simulated World knows nothing of ZooKeeper. Move what does into simulator/cluster.',
+      from: { path: '^simulator/world/', pathNot: TESTS },
+      to: { path: '^(chapters|simulator)/', pathNot: ['^simulator/world/', filesIn(BASE_LAYERS[0].folders), ...TESTS] },
+    },
+    {
       name: 'no-cycles',
       severity: 'error',
       comment:
@@ -91,23 +97,30 @@ export default {
       comment:
         'A *.node.ts file uses Node.js, which the simulator and the browser do not have. Use the World instead. Only ' +
         'tests and other *.node.ts files may import it.',
-      from: { path: '^chapters/', pathNot: ['\\.node\\.ts$', ...TESTS] },
+      from: { path: '^(chapters|simulator)/', pathNot: ['\\.node\\.ts$', ...TESTS] },
       to: { path: '\\.node\\.ts$' },
     },
     {
       name: 'tests-stay-out',
       severity: 'error',
-      comment: 'Only tests may import tests and chapters/testing. Move what the program needs out of them.',
-      from: { path: '^chapters/', pathNot: TESTS },
+      comment: 'Only tests may import a test or anything in tests/. Move what the program needs out of them.',
+      from: { path: '^(chapters|simulator)/', pathNot: TESTS },
       to: { path: TESTS },
     },
     {
       name: 'chapters-stand-alone',
       severity: 'error',
       comment:
-        'The published package is built from chapters/, which must not import bench/, labs/, scripts/, solutions/ or traces/. ' +
-        'Move the code into chapters/.',
+        'chapters/ is the implementation, and only its tests may import from outside. Move the code into chapters/.',
       from: { path: '^chapters/', pathNot: TESTS },
+      to: { path: '^(bench|labs|scripts|simulator|solutions|traces)/' },
+    },
+    {
+      name: 'simulator-needs-chapters-only',
+      severity: 'error',
+      comment:
+        'The site and the labs build on the simulator, so it imports only chapters/. Move the code into simulator/.',
+      from: { path: '^simulator/', pathNot: TESTS },
       to: { path: '^(bench|labs|scripts|solutions|traces)/' },
     },
     {

@@ -21,7 +21,7 @@ function project(test: NonNullable<TestProjectInlineConfiguration['test']>): Tes
   return {
     plugins: [inheritCliExclude],
     test: {
-      setupFiles: 'chapters/testing/harness/file-setup.node.ts',
+      setupFiles: 'tests/harness/file-setup.node.ts',
       testTimeout: GUARD_MS,
       hookTimeout: GUARD_MS,
       // Node.js 20 parses these certificates at every start, which can triple its startup time. Only npm needs them.
@@ -36,7 +36,7 @@ const servers = testFilesOf('servers', import.meta.dirname);
 
 export default defineConfig({
   test: {
-    globalSetup: 'chapters/testing/harness/global-setup.node.ts',
+    globalSetup: 'tests/harness/global-setup.node.ts',
     // Many files spend most of their time waiting for other processes, so one worker per core would leave cores idle.
     maxWorkers: availableParallelism() + 2,
     sequence: { sequencer: LongFirstSequencer },

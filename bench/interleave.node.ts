@@ -4,7 +4,7 @@
  * equally.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.js';
+import { cpuSecondsOf, rssBytesOf } from '#tests/processes/process-stat.node.js';
 import { formatLoad, type Load, type LoadResult } from './load/load-plan.js';
 import { runLoad } from './load/run-load.node.js';
 import {

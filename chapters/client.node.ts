@@ -8,7 +8,7 @@
 
 // The client. The API page lists the exports in this order.
 
-export { connect, type NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
+export { connect, type NodeConnectOptions } from '#10-client-cnxn/api/connect.node.js';
 export { withSessionRenewal } from '#10-client-cnxn/session/session-renewal.js';
 export { ANY_VERSION, ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 
@@ -47,6 +47,7 @@ export {
   OPEN_ACL_UNSAFE,
   READ_ACL_UNSAFE,
 } from '#06-network-protocol/znode/acls.js';
+export type { ConnectOptions } from '#10-client-cnxn/api/connect.js';
 export {
   ACL,
   AddWatchMode,
@@ -71,7 +72,6 @@ export {
   ProtocolError,
   type StepError,
 } from '#10-client-cnxn/client-errors.js';
-export type { ConnectOptions } from '#10-client-cnxn/connect.js';
 export type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 export type { Op, OpResult, OpResults, Step, StepResult, StepResults } from '#10-client-cnxn/requests/multi-steps.js';
 export type {
@@ -88,7 +88,7 @@ export type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 export type { ChangesOptions } from '#10-client-cnxn/watches/watch-changes.js';
 export type { RemoveWatchesOptions } from '#10-client-cnxn/watches/watch-requests.js';
 export type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
-export type { CacheChange, CachedNode, CacheEvents } from '#13-curator/cache-changes.js';
+export type { CacheChange, CachedNode, CacheEvents } from '#13-curator/cache/cache-changes.js';
 export type { CachedList, ListEvents } from '#13-curator/nodes/cached-list.js';
 export type { GroupOptions, Member } from '#13-curator/nodes/group-member.js';
 export type { NodeOptions, PersistentNodeEvents, PersistentNodeOptions } from '#13-curator/nodes/persistent-node.js';
@@ -113,11 +113,11 @@ export type {
   CustomStrategy,
   LoadedCandidate,
 } from '#23-load-balancing/balancer.js';
-export type { InstanceChanges, Registration } from '#23-load-balancing/registration.js';
-export type { Connect } from '#23-load-balancing/renewing-session.js';
+export type { InstanceChanges, Registration } from '#23-load-balancing/registry/registration.js';
+export type { Connect } from '#23-load-balancing/registry/renewing-session.js';
+export type { ServiceInstance } from '#23-load-balancing/registry/service-instance.js';
 export type { ServiceCache } from '#23-load-balancing/service-cache.js';
 export type { NewInstance } from '#23-load-balancing/service-discovery.js';
-export type { ServiceInstance } from '#23-load-balancing/service-instance.js';
 export type { Candidate, Strategy, StrategyName } from '#23-load-balancing/strategies.js';
 
 // The names of the constants in node-zookeeper-client.

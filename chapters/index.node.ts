@@ -32,7 +32,7 @@ export {
 // Parameter, result and error types.
 
 export { DiskError } from '#00-introduction/world.js';
-export type { AuthClient, AuthIds, AuthScheme } from '#03-acl/auth-scheme.js';
+export type { AuthClient, AuthIds, AuthScheme } from '#03-acl/schemes/auth-scheme.js';
 export { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 export type { SessionOwner } from '#commands/server/expire-session.node.js';
 export type { EnsembleMemberStatus, EnsembleStatus, MemberState, ServerStatus } from '#commands/server/status.js';

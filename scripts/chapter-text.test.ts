@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { chapterPages } from '#testing/harness/chapter-text.node.js';
-import { chaptersDirectory } from '#testing/harness/facts.node.js';
+import { chapterPages } from '#tests/harness/chapter-text.node.js';
+import { chaptersDirectory } from '#tests/harness/facts.node.js';
 import { definedUrls, referencedNames } from './apache-links/page-links.js';
 import { parseUrl } from './apache-links/projects.js';
 

@@ -9,13 +9,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { siteText } from '#testing/harness/chapter-text.node.js';
-import { describeWithPeers } from '#testing/harness/describe-servers.js';
-import { project, runOrThrow } from '#testing/harness/packed-package.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
-import { eventually } from '#testing/processes/ensemble-under-test.node.js';
+import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { siteText } from '#tests/harness/chapter-text.node.js';
+import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { project, runOrThrow } from '#tests/harness/packed-package.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
+import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 
 /** Loads the validators with `require`, because the Kubernetes models are selected by name at run time. */
 const load = createRequire(import.meta.url);

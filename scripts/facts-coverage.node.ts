@@ -1,9 +1,9 @@
 /** `npm run facts`: prints how many facts of each chapter the last test run proved. */
 import { existsSync, readFileSync } from 'node:fs';
 import { Command } from 'commander';
-import { coverageFile, type FactsReport } from '#testing/harness/coverage-reporter.node.js';
-import { type Fact, readExcludedFacts, readFacts } from '#testing/harness/facts.node.js';
-import { type ChapterCoverage, coverageByChapter, formatCoverageTable } from '#testing/harness/facts-coverage.js';
+import { coverageFile, type FactsReport } from '#tests/harness/coverage-reporter.node.js';
+import { type Fact, readExcludedFacts, readFacts } from '#tests/harness/facts.node.js';
+import { type ChapterCoverage, coverageByChapter, formatCoverageTable } from '#tests/harness/facts-coverage.js';
 
 new Command('npm run facts --')
   .description('Prints how many facts the last test run proved.')

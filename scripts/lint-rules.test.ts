@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { HANG_TIMEOUT_MS, runProgram } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, runProgram } from '#tests/processes/child-process.node.js';
 import { commandLine } from './programs.node.js';
 
 const project = fileURLToPath(new URL('..', import.meta.url));
@@ -58,19 +58,23 @@ const IMPORTS: readonly [from: string, to: string, rule: string | null][] = [
   ['13-x/a.ts', '01-x/b.ts', 'layer-curator'],
   ['24-x/a.ts', '13-x/b.ts', null],
   ['24-x/a.ts', '07-x/b.ts', 'layer-recipes'],
-  ['30-x/simulation/a.ts', '29-x/b.ts', null],
+  ['30-x/a.ts', 'simulator/world/b.ts', 'chapters-stand-alone'],
+  ['30-x/a.test.ts', 'simulator/world/b.ts', null],
   ['30-x/a.ts', '17-x/b.ts', 'layer-theory'],
   ['06-x/a.ts', '06-x/c.node.ts', 'node-files-from-roots-only'],
   ['06-x/c.node.ts', '00-x/c.node.ts', null],
   ['06-x/c.node.ts', '01-x/b.ts', 'layer-wire'],
-  ['06-x/a.ts', 'testing/b.ts', 'tests-stay-out'],
-  ['06-x/a.test.ts', 'testing/b.ts', null],
+  ['06-x/a.ts', 'tests/b.ts', 'tests-stay-out'],
+  ['06-x/a.test.ts', 'tests/b.ts', null],
   ['06-x/a.test.ts', '07-x/b.ts', null],
   ['commands/main.node.ts', '08-x/b.ts', null],
   ['08-x/a.ts', 'commands/b.ts', 'layer-quorum-peer'],
   ['runtime/a.ts', '04-x/b.ts', 'layer-world'],
   ['security/tls/a.ts', 'security/sasl/b.ts', 'layer-world'],
-  ['simulator/world/a.ts', 'simulator/cluster/b.ts', 'layer-world'],
+  ['simulator/world/a.ts', 'simulator/cluster/b.ts', 'simulated-world'],
+  ['simulator/world/a.ts', '04-x/b.ts', 'simulated-world'],
+  ['simulator/world/a.ts', 'runtime/b.ts', null],
+  ['simulator/cluster/a.ts', 'tests/b.ts', 'tests-stay-out'],
   ['simulator/cluster/a.ts', '17-x/b.ts', null],
   ['simulator/cluster/a.ts', '06-x/c.node.ts', 'node-files-from-roots-only'],
   ['10-x/a.ts', 'runtime/b.ts', null],
@@ -94,9 +98,18 @@ test('dependency-cruiser enforces the import layers', { timeout: HANG_TIMEOUT_MS
   add('03-x/circle.ts', "import type { A } from '#02-x/circle.js';\nexport type B = A | 0;\n");
   add('02-x/lost.ts', "import '#02-x/nowhere.js';\n");
   add('02-x/outside.ts', "import '../../scripts/build.node.js';\n");
-  for (const [path, text] of sources) write(`chapters/${path}`, text);
+  add('simulator/outside.node.ts', "import '../scripts/long-tests.js';\n");
+  for (const [path, text] of sources) write(/^(simulator|tests)\//.test(path) ? path : `chapters/${path}`, text);
 
-  const { stdout } = await run('depcruise', '--config', '.dependency-cruiser.mjs', '--output-type', 'json', 'chapters');
+  const { stdout } = await run(
+    'depcruise',
+    '--config',
+    '.dependency-cruiser.mjs',
+    '--output-type',
+    'json',
+    'chapters',
+    'simulator',
+  );
   const { summary } = JSON.parse(stdout) as { summary: { violations: Violation[] } };
   const short = (path: string) => path.replace('chapters/', '');
   const found = summary.violations.map(({ from, to, rule }) => `${rule.name}: ${short(from)} -> ${short(to)}`);
@@ -105,6 +118,7 @@ test('dependency-cruiser enforces the import layers', { timeout: HANG_TIMEOUT_MS
     [
       ...forbidden.map(([from, to, rule]) => `${rule}: ${from} -> ${to}`),
       'chapters-stand-alone: 02-x/outside.ts -> scripts/build.node.ts',
+      'simulator-needs-chapters-only: simulator/outside.node.ts -> scripts/long-tests.ts',
       'imports-resolve: 02-x/lost.ts -> #02-x/nowhere.js',
       'no-cycles: 02-x/circle.ts -> 03-x/circle.ts',
       'node-files-from-roots-only: 02-x/outside.ts -> scripts/build.node.ts',

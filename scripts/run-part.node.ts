@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { outcomeFile, type VitestOutcome } from '#testing/harness/outcome-reporter.node.js';
-import { endedChildrenCpuSeconds } from '#testing/processes/process-stat.node.js';
+import { outcomeFile, type VitestOutcome } from '#tests/harness/outcome-reporter.node.js';
+import { endedChildrenCpuSeconds } from '#tests/processes/process-stat.node.js';
 import { commandLine } from './programs.node.js';
 import { type Counts, countsFromExitCode, countsFromVitest } from './test-counts.js';
 import { type TestPart, VITEST } from './test-parts.js';
@@ -21,9 +21,9 @@ export interface PartResult {
 const project = fileURLToPath(new URL('..', import.meta.url));
 const REPORTERS = [
   '--reporter=default',
-  '--reporter=./chapters/testing/harness/outcome-reporter.node.ts',
-  '--reporter=./chapters/testing/harness/coverage-reporter.node.ts',
-  '--reporter=./chapters/testing/harness/cpu-reporter.node.ts',
+  '--reporter=./tests/harness/outcome-reporter.node.ts',
+  '--reporter=./tests/harness/coverage-reporter.node.ts',
+  '--reporter=./tests/harness/cpu-reporter.node.ts',
 ];
 const TAIL_CHARACTERS = 3000;
 /** A process that the part left running may hold its output open forever. */

@@ -1,5 +1,5 @@
 /** Totals the results of the parts of `npm test`. */
-import type { VitestOutcome } from '#testing/harness/outcome-reporter.node.js';
+import type { VitestOutcome } from '#tests/harness/outcome-reporter.node.js';
 
 export interface Counts {
   readonly passed: number;

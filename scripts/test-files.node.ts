@@ -5,18 +5,18 @@ import { globSync } from 'tinyglobby';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { longTests } from './long-tests.js';
 
-export const TEST_FILES: string = '{chapters,bench,scripts,traces,labs/runner}/**/*.test.ts';
+export const TEST_FILES: string = '{chapters,simulator,tests,bench,scripts,traces,labs/runner}/**/*.test.ts';
 
 /** The Vitest projects, in the order in which they run. Files share processes only within a group. */
 const TEST_GROUPS = ['isolated', 'servers', 'shared'] as const;
 export type TestGroup = (typeof TEST_GROUPS)[number];
 
-const SERVER_HARNESS = /['"]#testing\/harness\/describe-(?:servers|server-processes)\.js['"]/;
-const SIMULATES_OR_MOCKS = /['"]#simulator\/(?!world\/seeded-random)|\/(?:scenarios|simulation)\/|-fixture\.js|\bvi\./;
+const SERVER_HARNESS = /['"]#tests\/harness\/describe-(?:servers|server-processes)\.js['"]/;
+const SIMULATES_OR_MOCKS = /['"]#simulator\/(?!world\/seeded-random)|-fixture\.js|\bvi\./;
 
 /** Imports that lead to real sockets, timers or processes. `chapter-text`, `facts` and `test-seed` have none. */
 const REAL_IO_IMPORTS: readonly RegExp[] = [
-  /['"](?!#testing\/harness\/(?:chapter-text|facts|test-seed)\.)[^'"\s]+\.node\.js['"]/,
+  /['"](?!#tests\/harness\/(?:chapter-text|facts|test-seed)\.)[^'"\s]+\.node\.js['"]/,
   SERVER_HARNESS,
   /['"]node:(?:child_process|dgram|dns|https?|net|timers|tls|worker_threads)\b/,
 ];

@@ -3,11 +3,11 @@ import { groupOf } from './test-files.node.js';
 
 test.each([
   ['tree.test.ts', '#01-data-model/data-tree.js', 'shared'],
-  ['figures.test.ts', '#testing/harness/chapter-text.node.js', 'shared'],
+  ['figures.test.ts', '#tests/harness/chapter-text.node.js', 'shared'],
   ['tree.test.ts', 'node:buffer', 'shared'],
   ['disk.node.test.ts', 'node:buffer', 'isolated'],
-  ['conformance.test.ts', '#testing/harness/describe-servers.js', 'servers'],
-  ['kill.test.ts', '#testing/processes/zoowalk-process.node.js', 'isolated'],
+  ['conformance.test.ts', '#tests/harness/describe-servers.js', 'servers'],
+  ['kill.test.ts', '#tests/processes/zoowalk-process.node.js', 'isolated'],
   ['load.test.ts', './run-load.node.js', 'isolated'],
   ['proxy.test.ts', 'node:net', 'isolated'],
 ])('%s importing %s is in the group %s', (path, module, expected) => {
@@ -17,6 +17,6 @@ test.each([
 test.each(["import '#simulator/world/simulation.js';", "vi.stubEnv('A', '1');"])(
   'a test of servers is isolated by %s',
   (line) => {
-    expect(groupOf('a.test.ts', `import '#testing/harness/describe-servers.js';\n${line}`)).toBe('isolated');
+    expect(groupOf('a.test.ts', `import '#tests/harness/describe-servers.js';\n${line}`)).toBe('isolated');
   },
 );

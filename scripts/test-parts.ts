@@ -35,6 +35,8 @@ export const testParts: readonly TestPart[] = [
       '--config',
       '.dependency-cruiser.mjs',
       'chapters',
+      'simulator',
+      'tests',
       'bench',
       'scripts',
       'traces',

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
-import { missingPeersMessage, peersAreRequired } from '#testing/peers/peers.node.js';
+import { missingPeersMessage, peersAreRequired } from '#tests/peers/peers.node.js';
 import { type PartResult, runPart } from './run-part.node.js';
 import { addCounts, formatCounts, ZERO_COUNTS } from './test-counts.js';
 import { type TestPart, testParts } from './test-parts.js';

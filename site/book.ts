@@ -97,7 +97,7 @@ export const chapters: readonly Chapter[] = titles.map(([folder, label, prerequi
   };
 });
 
-/** The folders of chapters/ that the site shows code from: the chapters, then the code that no chapter teaches. */
+/** The folders that the site shows code from, named as in a `#` specifier: the chapters, then the code that no chapter teaches. */
 export const codeFolders: readonly string[] = [
   ...chapters.map(({ folder }) => folder),
   'commands',
@@ -160,12 +160,11 @@ export const guides: Readonly<Record<string, string>> = {
 };
 
 /** Tests, and code that no chapter explains to its readers. */
-const UNDOCUMENTED =
-  /\.test\.ts$|\/testing\/|^chapters\/([^/]+\/(scenarios|simulation|example)|simulator\/(cluster|player)|commands\/shell)\//;
+const UNDOCUMENTED = /\.test\.ts$|^chapters\/([^/]+\/example|commands\/shell)\/|^simulator\/(?!world\/)/;
 
 /** The URL path of a source file's API page, or null if it has none. */
 export function apiUrl(path: string): string | null {
-  const module = /^chapters\/(.+\/.+)\.ts$/.exec(path)?.[1];
+  const module = /^(?:chapters\/|(?=simulator\/))(.+\/.+)\.ts$/.exec(path)?.[1];
   return module === undefined || UNDOCUMENTED.test(path) ? null : `/api/${module}`;
 }
 

@@ -7,8 +7,8 @@ export default defineConfig({
   test: {
     root: import.meta.dirname,
     include: ['test/**/*.test.ts'],
-    setupFiles: '../chapters/testing/harness/file-setup.node.ts',
-    reporters: ['default', '../chapters/testing/harness/cpu-reporter.node.ts'],
+    setupFiles: '../tests/harness/file-setup.node.ts',
+    reporters: ['default', '../tests/harness/cpu-reporter.node.ts'],
     testTimeout: GUARD_MS,
     hookTimeout: GUARD_MS,
     expect: { poll: { timeout: GUARD_MS } },

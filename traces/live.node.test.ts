@@ -1,9 +1,9 @@
 /** Checks the recordings against the real servers. */
 import { expect, test } from 'vitest';
-import { describeWithPeers } from '#testing/harness/describe-servers.js';
-import { isExhaustive } from '#testing/harness/test-seed.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
+import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import { loadScenario, loadTrace, scenarioNames } from './catalog.node.js';
 import { recordScenario } from './run/record.node.js';
 import { joinTrace, type Trace } from './trace.js';

@@ -8,12 +8,12 @@ import { fileURLToPath } from 'node:url';
 import { zipSync } from 'fflate';
 import { expect, test } from 'vitest';
 import { createTempDirectory } from '#runtime/node/temp-directory.node.js';
-import { describeWithPeers } from '#testing/harness/describe-servers.js';
-import { pageExamples } from '#testing/harness/page-examples.node.js';
-import { isLinux } from '#testing/harness/platform.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { runProgram, spawnManaged } from '#testing/processes/child-process.node.js';
-import { eventually } from '#testing/processes/ensemble-under-test.node.js';
+import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { pageExamples } from '#tests/harness/page-examples.node.js';
+import { isLinux } from '#tests/harness/platform.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
+import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 import { scenarioNames } from './catalog.node.js';
 
 const COMMAND = ['--import', 'tsx', fileURLToPath(new URL('./main.node.ts', import.meta.url))];

@@ -1,10 +1,10 @@
 /** `npm run trace`: watches Apache ZooKeeper's real server take the path of a tour, beside Zoowalk. */
 import { Command, Option } from 'commander';
 import { integerBetween, parseSeconds } from '#runtime/node/option-parsers.node.js';
-import { createClassArchive } from '#testing/peers/java.node.js';
-import { assertJdkInstalled, resolveJavaPeers } from '#testing/peers/maven.node.js';
-import { HANG_TIMEOUT_MS } from '#testing/processes/child-process.node.js';
-import { exitOnInterrupt } from '#testing/processes/exit-on-interrupt.node.js';
+import { createClassArchive } from '#tests/peers/java.node.js';
+import { assertJdkInstalled, resolveJavaPeers } from '#tests/peers/maven.node.js';
+import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
+import { exitOnInterrupt } from '#tests/processes/exit-on-interrupt.node.js';
 import { terminalTheme } from '../labs/runner/report/terminal.node.js';
 import { debugScenario, defaultTarget } from './apache/debug.node.js';
 import { loadScenario, loadTrace, saveRecording, scenarioNames } from './catalog.node.js';

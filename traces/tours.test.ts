@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { chapterPages } from '#testing/harness/chapter-text.node.js';
-import { chaptersDirectory } from '#testing/harness/facts.node.js';
+import { chapterPages } from '#tests/harness/chapter-text.node.js';
+import { chaptersDirectory } from '#tests/harness/facts.node.js';
 import { PROJECTS } from '../scripts/apache-links/projects.js';
 import { loadScenario, loadTrace, scenarioNames } from './catalog.node.js';
 import { checkTour, scenariosIn, toursIn } from './tours.js';

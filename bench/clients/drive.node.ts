@@ -1,6 +1,6 @@
 /** The driver for Node.js clients: `drive.node.ts <client> <port> <workload as JSON>`. Prints its metrics as JSON. */
 import { createRequire } from 'node:module';
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { type BenchClient, type ClientWorkload, work } from './client-workload.js';
 
 const require = createRequire(import.meta.url);

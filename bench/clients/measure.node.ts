@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { peers, systemPython } from '#testing/peers/peers.node.js';
+import { peers, systemPython } from '#tests/peers/peers.node.js';
 import type { Progress } from '../interleave.node.js';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import type { ClientResult, MeasurementSeries, Settings } from '../results.js';

@@ -11,7 +11,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { LatencyHistogram } from '#runtime/latency-histogram.js';
-import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.js';
+import { cpuSecondsOf, rssBytesOf } from '#tests/processes/process-stat.node.js';
 import { type Workload, workloads } from '../workloads.js';
 import type { Target } from './connection.node.js';
 import type { GeneratorMessage, LoadPlan, LoadResult } from './load-plan.js';

@@ -11,7 +11,7 @@ import { FrameParser } from '#06-network-protocol/framing.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { LatencyHistogram } from '#runtime/latency-histogram.js';
-import { CertificateAuthority, type KeyAndCert } from '#testing/fixtures/certificates.node.js';
+import { CertificateAuthority, type KeyAndCert } from '#tests/fixtures/certificates.node.js';
 import { type LoadCounters, openLoadSession } from './load-session.node.js';
 import { requestTemplate } from './request-ring.js';
 import { Schedule } from './schedule.js';

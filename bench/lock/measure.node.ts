@@ -4,13 +4,13 @@
  * cost of a handover.
  */
 import { setTimeout } from 'node:timers/promises';
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { spawnCurator } from '#testing/peers/curator.node.js';
-import { spawnKazoo } from '#testing/peers/kazoo.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
+import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { spawnCurator } from '#tests/peers/curator.node.js';
+import { spawnKazoo } from '#tests/peers/kazoo.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { type InteractiveProcess, spawnInteractive } from '#tests/processes/interactive-process.node.js';
 import type { Progress } from '../interleave.node.js';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import type { LockResult, MeasurementSeries, Settings } from '../results.js';

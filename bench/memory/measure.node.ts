@@ -15,7 +15,7 @@ import { ExistsRequest, RequestHeader } from '#05-jute/records/proto.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
-import { rssBytesOf } from '#testing/processes/process-stat.node.js';
+import { rssBytesOf } from '#tests/processes/process-stat.node.js';
 import type { Progress } from '../interleave.node.js';
 import { assertSessionOpened, connectFrame } from '../load/handshake.js';
 import { assertCanOpen } from '../load/open-files.node.js';

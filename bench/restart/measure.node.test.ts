@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { connect } from '#10-client-cnxn/connect.node.js';
-import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
+import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import { measureRestarts, snapshotZxids } from './measure.node.js';
 import { updatedPath, verifyRecovery } from './verify.node.js';
 

@@ -1,5 +1,5 @@
 /** Checks that a restarted server has every znode of the restart benchmark, and each session's last acknowledged write. */
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 
 const ROOT = '/bench/create';
 const UPDATED_PER_SESSION = 100;

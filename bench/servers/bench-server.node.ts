@@ -8,8 +8,8 @@ import { closeSync, cpSync, existsSync, mkdirSync, openSync, readFileSync, rmSyn
 import { join } from 'node:path';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { isApacheServerInstalled, startApacheServer } from '#testing/peers/apache-server.node.js';
-import { spawnManaged } from '#testing/processes/child-process.node.js';
+import { isApacheServerInstalled, startApacheServer } from '#tests/peers/apache-server.node.js';
+import { spawnManaged } from '#tests/processes/child-process.node.js';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import { createScratchDir } from '../scratch-dir.node.js';
 import { type Competitor, isCanned, nameOf, OUR_PROGRAM, programOf } from './competitors.node.js';

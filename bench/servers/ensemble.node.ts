@@ -1,5 +1,5 @@
 /** Starts an ensemble of Zoowalk or Apache servers. */
-import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import type { BenchServer } from './bench-server.node.js';
 import { type Competitor, nameOf, programOf } from './competitors.node.js';
 import type { TlsSetup } from './tls.node.js';

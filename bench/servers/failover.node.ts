@@ -1,9 +1,9 @@
 /** Injects a fault into the leader of an ensemble, and measures the time until the next write is acknowledged. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
-import { connect } from '#10-client-cnxn/connect.node.js';
-import { ProxiedNetwork } from '#testing/faults/proxied-network.node.js';
-import type { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
+import { ProxiedNetwork } from '#tests/faults/proxied-network.node.js';
+import type { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import type { FailoverResult } from '../results.js';
 import { type EnsembleKind, planEnsemble, startMembers } from './ensemble.node.js';
 

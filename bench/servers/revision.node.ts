@@ -6,7 +6,7 @@
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
-import { runProgram } from '#testing/processes/child-process.node.js';
+import { runProgram } from '#tests/processes/child-process.node.js';
 import { commandLine } from '../../scripts/programs.node.js';
 import { repositoryRoot } from '../repository.node.js';
 import { BUILD_FILES, BUNDLE, type VariantBuild } from './competitors.node.js';

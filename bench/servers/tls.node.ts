@@ -1,7 +1,7 @@
 /** TLS setup for `--tls`: one key shared by all servers, their zoo.cfg entries, and the CA for the load generator. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { createScratchDir } from '../scratch-dir.node.js';
 
 export interface TlsSetup {

@@ -9,7 +9,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseSnapshotName, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
-import { cpuSecondsOf, rssBytesOf } from '#testing/processes/process-stat.node.js';
+import { cpuSecondsOf, rssBytesOf } from '#tests/processes/process-stat.node.js';
 import { loadServer, type Progress, waitUntilIdle } from '../interleave.node.js';
 import type { Load } from '../load/load-plan.js';
 import type { MeasurementSeries, Settings, StorageResult } from '../results.js';

@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
-import { classPathOptions } from '#testing/peers/java.node.js';
-import { javaBinary } from '#testing/peers/peers.node.js';
+import { classPathOptions } from '#tests/peers/java.node.js';
+import { javaBinary } from '#tests/peers/peers.node.js';
 import type { ToolResult } from '../results.js';
 import { type Competitor, type Program, programOf } from '../servers/competitors.node.js';
 

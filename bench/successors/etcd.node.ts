@@ -5,9 +5,9 @@
 import { Buffer } from 'node:buffer';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
-import { h2loadBinary } from '#testing/peers/peers.node.js';
-import { HANG_TIMEOUT_MS, runProgram } from '#testing/processes/child-process.node.js';
+import { EtcdUnderTest } from '#tests/peers/etcd.node.js';
+import { h2loadBinary } from '#tests/peers/peers.node.js';
+import { HANG_TIMEOUT_MS, runProgram } from '#tests/processes/child-process.node.js';
 import type { Load } from '../load/load-plan.js';
 import { createScratchDir } from '../scratch-dir.node.js';
 import type { LeaderFault } from '../servers/failover.node.js';

@@ -2,9 +2,9 @@
  * The successor benchmark: compares ZooKeeper with etcd on throughput with three servers, memory use and failover time.
  * It produces the table in chapter 33. ClickHouse Keeper and Consul are omitted because no recent package is available.
  */
-import { connect } from '#10-client-cnxn/connect.node.js';
-import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
-import { apacheVersion, assertInstalled, etcdVersion, peers } from '#testing/peers/peers.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
+import { EtcdUnderTest } from '#tests/peers/etcd.node.js';
+import { apacheVersion, assertInstalled, etcdVersion, peers } from '#tests/peers/peers.node.js';
 import { loadServer, type Progress } from '../interleave.node.js';
 import { parseLoad } from '../load/load-plan.js';
 import { sampleMemory, steadyRssBytes } from '../memory/measure.node.js';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { chapterText } from '#testing/harness/chapter-text.node.js';
-import { describeWithPeers } from '#testing/harness/describe-servers.js';
-import { EtcdUnderTest } from '#testing/peers/etcd.node.js';
-import { peers } from '#testing/peers/peers.node.js';
+import { chapterText } from '#tests/harness/chapter-text.node.js';
+import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { EtcdUnderTest } from '#tests/peers/etcd.node.js';
+import { peers } from '#tests/peers/peers.node.js';
 import { repositoryRoot } from '../repository.node.js';
 import { fillEtcd, loadEtcd } from './etcd.node.js';
 import { successorRows } from './measure.node.js';

@@ -9,7 +9,7 @@
  * against both.
  */
 import type { Buffer } from 'node:buffer';
-import type { AuditEvent } from '#00-introduction/audit-event.js';
+import type { AuditEvent } from '#runtime/audit-event.js';
 
 export interface World {
   readonly clock: Clock;

@@ -15,8 +15,8 @@ import {
   type ModelOperation,
   ModelTree,
   operationArbitrary,
-} from '#testing/fixtures/model-tree.js';
-import { proves } from '#testing/harness/proves.js';
+} from '#tests/fixtures/model-tree.js';
+import { proves } from '#tests/harness/proves.js';
 
 const EXTENDED = { extendedTypes: true };
 

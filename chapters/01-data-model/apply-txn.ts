@@ -7,8 +7,8 @@
 import type { Buffer } from 'node:buffer';
 import { newStat } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { CONTAINER_OWNER, ttlOwner } from '#01-data-model/ephemeral-owner.js';
-import { parentPath } from '#01-data-model/node-path.js';
+import { CONTAINER_OWNER, ttlOwner } from '#01-data-model/znode/ephemeral-owner.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ACL, Stat } from '#05-jute/records/data.js';
 import type { TxnHeader } from '#05-jute/records/txn.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';

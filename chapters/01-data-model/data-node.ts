@@ -14,9 +14,9 @@ import { updateCrc32 } from '#01-data-model/digest/crc32.js';
 import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import { copyBytes, MAX_SLAB_DATA_BYTES, Slab, toUnpooledBuffer } from '#01-data-model/memory/slab.js';
 import type { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
-import { longOf, lowerInt, upperInt } from '#04-serialization/long-halves.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
+import { longOf, lowerInt, upperInt } from '#runtime/long-halves.js';
 
 /** An intrusive doubly linked list in insertion order, so adding or removing a child takes constant time. */
 interface ChildList {

@@ -2,14 +2,14 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { DataNode, newStat } from '#01-data-model/data-node.js';
 import { DataTree, type TreeListener } from '#01-data-model/data-tree.js';
-import { CONTAINER_OWNER, MAX_TTL_MS, ttlOwner } from '#01-data-model/ephemeral-owner.js';
-import { CONFIG_PATH, isReservedPath } from '#01-data-model/reserved-paths.js';
+import { CONTAINER_OWNER, MAX_TTL_MS, ttlOwner } from '#01-data-model/znode/ephemeral-owner.js';
+import { CONFIG_PATH, isReservedPath } from '#01-data-model/znode/reserved-paths.js';
 import { OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const PLAIN = { extendedTypes: false };
 const EXTENDED = { extendedTypes: true };

@@ -17,8 +17,8 @@
  */
 import type { Buffer } from 'node:buffer';
 import { DataNode } from '#01-data-model/data-node.js';
-import { parentPath } from '#01-data-model/node-path.js';
 import { NodeStore, type NodeStoreOptions } from '#01-data-model/node-store.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ACL, Stat, StatPersisted } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';

@@ -18,7 +18,7 @@
  */
 import { ChunkedArray } from '#01-data-model/memory/chunked-array.js';
 import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
-import { pathHash } from '#01-data-model/node-path.js';
+import { pathHash } from '#01-data-model/znode/node-path.js';
 
 /** Keeps the map of outstanding changes, which fills and drains constantly, from resizing all the time. */
 const MIN_SLOTS = 1024;

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { parentPath } from '#01-data-model/node-path.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import { WatchManager, WatchMode } from '#02-watch/watch-manager.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import { zxid } from '#06-network-protocol/ids.js';
-import { WatchRecorder } from '#testing/fixtures/watch-recorder.js';
-import { proves } from '#testing/harness/proves.js';
+import { WatchRecorder } from '#tests/fixtures/watch-recorder.js';
+import { proves } from '#tests/harness/proves.js';
 
 const { standard, persistent, recursive } = WatchMode;
 const { NodeDataChanged, NodeDeleted } = EventType;

@@ -15,8 +15,8 @@
  * always consistent with each other.
  */
 import type { TreeListener } from '#01-data-model/data-tree.js';
-import { parentPath } from '#01-data-model/node-path.js';
 import { PathMap } from '#01-data-model/path-map.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import type { Zxid } from '#06-network-protocol/ids.js';

@@ -10,7 +10,7 @@ import { md5, sha1 } from '@noble/hashes/legacy.js';
 import { sha224, sha256, sha384, sha512 } from '@noble/hashes/sha2.js';
 import { sha3_224, sha3_256, sha3_384, sha3_512 } from '@noble/hashes/sha3.js';
 import type { Connection } from '#00-introduction/world.js';
-import { isInNetwork, isNetwork } from '#03-acl/ip-address.js';
+import { isInNetwork, isNetwork } from '#03-acl/schemes/ip-address.js';
 import type { Id } from '#05-jute/records/data.js';
 import { DerError } from '#security/tls/der.js';
 import { isX500Name, subjectOf } from '#security/tls/x500-name.js';

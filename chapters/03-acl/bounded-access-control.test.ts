@@ -10,8 +10,8 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { multi } from '#12-request-processors/operations/multi.js';
-import { createRequest } from '#testing/clients/requests.js';
-import { newState } from '#testing/fixtures/processor-fixtures.js';
+import { createRequest } from '#tests/clients/requests.js';
+import { newState } from '#tests/fixtures/processor-fixtures.js';
 
 const INVALID_ACL = KeeperException.of(ErrorCode.InvalidACL);
 

@@ -5,8 +5,8 @@
  * Checks therefore go through an index, and are not repeated within a request.
  */
 import { AccessControl, type AccessSettings, type Identities } from '#03-acl/access-control.js';
-import { AclIndex } from '#03-acl/acl-index.js';
 import { type AuthProvider, digestProvider, x509Provider } from '#03-acl/auth-providers.js';
+import { AclIndex } from '#03-acl/limits/acl-index.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ANYONE_ID_UNSAFE } from '#06-network-protocol/znode/acls.js';
 

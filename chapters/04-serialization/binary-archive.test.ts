@@ -8,8 +8,8 @@ import {
   DEFAULT_MAX_BUFFER_BYTES,
   DEFAULT_MAX_ELEMENT_BYTES,
 } from '#04-serialization/binary-archive.js';
-import { proves } from '#testing/harness/proves.js';
-import { thrownBy } from '#testing/harness/thrown-by.js';
+import { proves } from '#tests/harness/proves.js';
+import { thrownBy } from '#tests/harness/thrown-by.js';
 
 type Write = (archive: BinaryOutputArchive) => void;
 type Read = (archive: BinaryInputArchive) => unknown;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { JuteError } from '#05-jute/jute-error.js';
 import { type Token, tokenize } from '#05-jute/lexer.js';
-import { proves } from '#testing/harness/proves.js';
+import { JuteError } from '#05-jute/parsing/jute-error.js';
+import { proves } from '#tests/harness/proves.js';
 
 /** Returns the kind and text of each token, excluding the end-of-file token. */
 function describeTokens(text: string): string[] {

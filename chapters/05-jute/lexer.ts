@@ -5,7 +5,7 @@
  * A comment before a token, with no blank line in between, is attached to that token. A trailing comment is attached to
  * the preceding token on its line, as in `int version; // the data version`. All other comments are dropped.
  */
-import { JuteError, type Position } from '#05-jute/jute-error.js';
+import { JuteError, type Position } from '#05-jute/parsing/jute-error.js';
 
 export const KEYWORDS = [
   'module',

@@ -11,8 +11,8 @@ import { dirname, join, normalize, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command, CommanderError, Option } from 'commander';
 import { compileJute, type GeneratedFile } from '#05-jute/codegen/compile-files.js';
-import { JuteError } from '#05-jute/jute-error.js';
 import type { ResolveInclude, Source } from '#05-jute/parser.js';
+import { JuteError } from '#05-jute/parsing/jute-error.js';
 
 export interface Terminal {
   out(text: string): void;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { JuteError } from '#05-jute/jute-error.js';
 import { parseJute, type Source } from '#05-jute/parser.js';
+import { JuteError } from '#05-jute/parsing/jute-error.js';
 import { type Module, qualifiedName, type RecordDeclaration, type Schema, type Type } from '#05-jute/schema.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 /** Parses `a.jute`, which may include the other files. */
 function parse(text: string, others: Readonly<Record<string, string>> = {}): Schema {

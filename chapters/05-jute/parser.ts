@@ -3,8 +3,8 @@
  * the contents of a module.
  */
 import { RecordParser } from '#05-jute/jute-compiler.js';
+import { SymbolTable } from '#05-jute/parsing/symbol-table.js';
 import type { Module, Schema } from '#05-jute/schema.js';
-import { SymbolTable } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
 
 export interface Source {

@@ -7,7 +7,7 @@ import { ACL, Stat } from '#05-jute/records/data.js';
 import { CreateRequest, GetChildrenResponse, SetDataRequest, WhoAmIResponse } from '#05-jute/records/proto.js';
 import { TxnHeader } from '#05-jute/records/txn.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 /** Formats a single value by wrapping it in a record with one field. */
 function formatSingleValue(type: FieldType, value: unknown): string {

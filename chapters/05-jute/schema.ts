@@ -11,7 +11,7 @@
  * references.
  */
 import type { PrimitiveType } from '#04-serialization/record-type.js';
-import type { Position } from '#05-jute/jute-error.js';
+import type { Position } from '#05-jute/parsing/jute-error.js';
 
 export interface Schema {
   readonly path: string;

@@ -5,7 +5,7 @@ import { ConnectRequest, GetACLResponse, SetWatches } from '#05-jute/records/pro
 import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { MultiTxn } from '#05-jute/records/txn.js';
 import { signature } from '#05-jute/signature.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 /** The expected signatures are those of Apache's generated classes. */
 describe('signatures (JU-16)', () => {

@@ -2,8 +2,9 @@
  * A cursor over the tokens of one .jute file, with one token of lookahead. It also builds the syntax errors, which give
  * the position, what was found, what was expected and how to fix it.
  */
-import { JuteError, type Position } from '#05-jute/jute-error.js';
+
 import { KEYWORDS, type Token, tokenize } from '#05-jute/lexer.js';
+import { JuteError, type Position } from '#05-jute/parsing/jute-error.js';
 
 export class TokenReader {
   readonly path: string;

@@ -4,7 +4,7 @@ import { ArchiveError, BinaryInputArchive, BinaryOutputArchive } from '#04-seria
 import { ConnectRequest, type ConnectResponse } from '#05-jute/records/proto.js';
 import { readConnectRequest, readConnectResponse, writeConnectResponse } from '#06-network-protocol/handshake.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const request: ConnectRequest = {
   protocolVersion: 0,

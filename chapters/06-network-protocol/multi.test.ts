@@ -15,7 +15,7 @@ import {
   writeMultiResponse,
 } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const acl: ACL[] = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 const stat: Stat = {

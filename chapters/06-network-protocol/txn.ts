@@ -9,7 +9,6 @@
  */
 import { Buffer } from 'node:buffer';
 import { ArchiveError, BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
-import { readLongAt } from '#04-serialization/long-halves.js';
 import type { RecordType } from '#04-serialization/record-type.js';
 import {
   CheckVersionTxn,
@@ -28,6 +27,7 @@ import {
   TxnHeader,
 } from '#05-jute/records/txn.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
+import { readLongAt } from '#runtime/long-halves.js';
 
 /** The body of a transaction. `type` is the opcode in its header. */
 export type TxnBody =

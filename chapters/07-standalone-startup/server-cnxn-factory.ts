@@ -16,7 +16,7 @@ import type {
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
 import { NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import { OutputPool } from '#07-standalone-startup/output-pool.js';
+import { OutputPool } from '#07-standalone-startup/connection/output-pool.js';
 import { type CnxnRegistry, type CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { ServerStats } from '#12-request-processors/stats/server-stats.js';

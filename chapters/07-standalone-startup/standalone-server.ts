@@ -8,7 +8,7 @@
 import type { Address, World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { maxElementBytes, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
+import type { FourLetterWords } from '#07-standalone-startup/connection/four-letter-words.js';
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { auditServerEvent } from '#12-request-processors/audit/audit-log.js';

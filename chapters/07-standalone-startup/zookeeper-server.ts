@@ -21,25 +21,25 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { ClientLimits } from '#07-standalone-startup/back-pressure/client-limits.js';
 import { maxElementBytes, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import { RequestFactory } from '#07-standalone-startup/connection/request-factory.js';
 import {
   type FourLetterResponse,
   type FourLetterWords,
   type MonitoredServer,
   runFourLetterWord,
-} from '#07-standalone-startup/four-letter-words.js';
+} from '#07-standalone-startup/connection/four-letter-words.js';
+import { RequestFactory } from '#07-standalone-startup/connection/request-factory.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { decideHandshake, type RejectionReason } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { AuditLog } from '#12-request-processors/audit/audit-log.js';
-import type { ReplicaState } from '#12-request-processors/replica-state.js';
+import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import { StatCache } from '#12-request-processors/replies/stat-cache.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain } from '#12-request-processors/request-chain.js';
-import { RequestThrottler } from '#12-request-processors/request-throttler.js';
 import { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import { RequestThrottler } from '#12-request-processors/throttling/request-throttler.js';
 import type { Database } from '#32-storage/database.js';
 
 /** The caller owns these resources; the server does not close them. */

@@ -9,7 +9,7 @@ import {
   type FourLetterResponse,
   type FourLetterWords,
   runFourLetterWord,
-} from '#07-standalone-startup/four-letter-words.js';
+} from '#07-standalone-startup/connection/four-letter-words.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';

@@ -5,9 +5,9 @@ import type { World } from '#00-introduction/world.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { quorumHandshakeTimeoutMs } from '#08-cluster-startup/config/peer-config.js';
 import type { Election } from '#08-cluster-startup/role.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
-import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
+import type { ElectingPeer } from '#15-fast-leader-election/peer/electing-peer.js';
 import { QuorumCnxManager, type QuorumCnxOptions } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
 export interface FastElectingPeer extends ElectingPeer {

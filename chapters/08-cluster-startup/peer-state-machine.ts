@@ -16,8 +16,8 @@
 import { InvariantViolation, invariant } from '#00-introduction/invariant.js';
 import { DiskError, type Timer, type World } from '#00-introduction/world.js';
 import type { Election, Role, Roles } from '#08-cluster-startup/role.js';
-import type { PeerRole } from '#14-leader-election/quorum-server.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 
 export interface PeerStateDependencies {

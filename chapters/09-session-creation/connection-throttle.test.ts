@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { Clock, Random } from '#00-introduction/world.js';
 import { ConnectionThrottle, type ConnectionThrottleSettings } from '#09-session-creation/connection-throttle.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 let nowMs: number;
 /** The next value from the random source: 0 to 1. */

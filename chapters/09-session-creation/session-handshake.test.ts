@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { CONTAINER_OWNER } from '#01-data-model/ephemeral-owner.js';
+import { CONTAINER_OWNER } from '#01-data-model/znode/ephemeral-owner.js';
 import type { ConnectRequest } from '#05-jute/records/proto.js';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
 import {
@@ -16,7 +16,7 @@ import {
   serverIdOf,
   sessionPassword,
 } from '#09-session-creation/session-handshake.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 /** Reinterprets the bits as a signed 64-bit integer. */
 const signed = (unsigned: bigint): bigint => BigInt.asIntN(64, unsigned);

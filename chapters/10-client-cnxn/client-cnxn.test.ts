@@ -14,13 +14,13 @@ import {
 import { ErrorCode, type KeeperException } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { connect } from '#10-client-cnxn/connect.js';
+import { connect } from '#10-client-cnxn/api/connect.js';
 import { nextXid } from '#10-client-cnxn/outstanding-requests.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import { FAULTY_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { ClientFixture, replyWithData, stat } from '#testing/fixtures/client-fixture.js';
-import type { ReceivedRequest, ScriptedConnection } from '#testing/fixtures/scripted-server.js';
-import { proves } from '#testing/harness/proves.js';
+import { ClientFixture, replyWithData, stat } from '#tests/fixtures/client-fixture.js';
+import type { ReceivedRequest, ScriptedConnection } from '#tests/fixtures/scripted-server.js';
+import { proves } from '#tests/harness/proves.js';
 
 describe('the handshake', () => {
   test('sends the same ConnectRequest as Apache, and accepts a 36- or 37-byte response', async () => {

@@ -23,7 +23,6 @@ import { readConnectResponse } from '#06-network-protocol/handshake.js';
 import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
-import { ClientCnxnSocket } from '#10-client-cnxn/client-cnxn-socket.js';
 import { DeliveryQueue } from '#10-client-cnxn/delivery-queue.js';
 import { Heartbeat } from '#10-client-cnxn/heartbeat.js';
 import { HostProvider } from '#10-client-cnxn/host-provider.js';
@@ -33,6 +32,7 @@ import { Chroot } from '#10-client-cnxn/requests/chroot.js';
 import { type ClientRequest, Packet } from '#10-client-cnxn/requests/client-request.js';
 import { AuthInfos } from '#10-client-cnxn/session/auth-infos.js';
 import type { AuthInfo, ClientCnxnOptions } from '#10-client-cnxn/session/client-cnxn-options.js';
+import { ClientCnxnSocket } from '#10-client-cnxn/session/client-cnxn-socket.js';
 import { ClientSession } from '#10-client-cnxn/session/client-session.js';
 import {
   ConnectionFailures,

@@ -11,7 +11,7 @@ import type { Clock, Timer } from '#00-introduction/world.js';
 import { RequestHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
-import type { ClientCnxnSocket, FrameWriter } from '#10-client-cnxn/client-cnxn-socket.js';
+import type { ClientCnxnSocket, FrameWriter } from '#10-client-cnxn/session/client-cnxn-socket.js';
 
 /** The upper bound on the ping interval, however long the session timeout is. */
 const MAX_PING_INTERVAL_MS = 10_000;

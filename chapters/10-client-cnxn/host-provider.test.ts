@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { HostProvider } from '#10-client-cnxn/host-provider.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const addresses = ['a', 'b', 'c'].map((host) => ({ host, port: 2181 }));
 

@@ -3,7 +3,7 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { sessionId } from '#06-network-protocol/ids.js';
 import { type Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const TICK_MS = 2000;
 const FIRST_ID = sessionId(0x0100_0000_0000_0000n);

@@ -18,15 +18,15 @@ import { closeSession, createSession } from '#12-request-processors/operations/s
 import { setData } from '#12-request-processors/operations/set-data.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
-import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
+import { createRequest, deleteRequest, setDataRequest } from '#tests/clients/requests.js';
 import {
   newFinalProcessor,
   newRequest,
   newState,
   type Reply,
   TestRequester,
-} from '#testing/fixtures/processor-fixtures.js';
-import { proves } from '#testing/harness/proves.js';
+} from '#tests/fixtures/processor-fixtures.js';
+import { proves } from '#tests/harness/proves.js';
 
 let state: ReturnType<typeof newState>;
 let session: Session;

@@ -23,10 +23,10 @@ import {
 } from '#12-request-processors/outstanding-changes.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
-import { createRequest, deleteRequest, OPEN_ACL, setDataRequest } from '#testing/clients/requests.js';
-import { describeTree } from '#testing/fixtures/model-tree.js';
-import { newFinalProcessor, newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
-import { proves } from '#testing/harness/proves.js';
+import { createRequest, deleteRequest, OPEN_ACL, setDataRequest } from '#tests/clients/requests.js';
+import { describeTree } from '#tests/fixtures/model-tree.js';
+import { newFinalProcessor, newRequest, newState } from '#tests/fixtures/processor-fixtures.js';
+import { proves } from '#tests/harness/proves.js';
 
 const ALICE = sessionId(1n);
 const BOB = sessionId(2n);

@@ -17,9 +17,9 @@ import { setData } from '#12-request-processors/operations/set-data.js';
 import { nextVersion } from '#12-request-processors/operations/versions.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
-import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
-import { newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
-import { proves } from '#testing/harness/proves.js';
+import { createRequest, deleteRequest, setDataRequest } from '#tests/clients/requests.js';
+import { newRequest, newState } from '#tests/fixtures/processor-fixtures.js';
+import { proves } from '#tests/harness/proves.js';
 
 const LAST_ZXID = zxid(0x5_0000_0007n);
 

@@ -10,7 +10,7 @@
  */
 import type { Clock, Log, Random } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
-import { looksLikeTtl } from '#01-data-model/ephemeral-owner.js';
+import { looksLikeTtl } from '#01-data-model/znode/ephemeral-owner.js';
 import { hex, NO_SESSION, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
@@ -20,10 +20,10 @@ import { ContainerManager, type ContainerSettings } from '#12-request-processors
 import { FinalRequestProcessor } from '#12-request-processors/final-request-processor.js';
 import { deleteContainer } from '#12-request-processors/operations/delete-container.js';
 import type { Operation } from '#12-request-processors/operations/operation.js';
+import type { PrimaryState } from '#12-request-processors/operations/replica-state.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
 import { PrepRequestProcessor, type RequestProcessor } from '#12-request-processors/prep-request-processor.js';
-import type { PrimaryState } from '#12-request-processors/replica-state.js';
 import { createInternalRequest, type Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { ExpiredSessions } from '#12-request-processors/sessions/expired-sessions.js';

@@ -6,7 +6,7 @@
 
 import type { SessionId } from '#06-network-protocol/ids.js';
 import type { Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
-import type { ReplicaState } from '#12-request-processors/replica-state.js';
+import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { Summary } from '#runtime/summary.js';
 

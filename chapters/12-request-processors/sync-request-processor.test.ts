@@ -9,8 +9,8 @@ import {
   type DurableLog,
   SyncRequestProcessor,
 } from '#12-request-processors/sync-request-processor.js';
-import { ManualClock, newRequest, newState } from '#testing/fixtures/processor-fixtures.js';
-import { proves } from '#testing/harness/proves.js';
+import { ManualClock, newRequest, newState } from '#tests/fixtures/processor-fixtures.js';
+import { proves } from '#tests/harness/proves.js';
 
 /** A log on which the test decides when each asynchronous commit completes. */
 class TestLog implements DurableLog {

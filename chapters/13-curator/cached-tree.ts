@@ -15,7 +15,7 @@
  * @apache curator.CuratorCacheImpl
  */
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
-import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
+import type { CacheChange, CachedNode } from '#13-curator/cache/cache-changes.js';
 
 /**
  * The server reads that the copy needs. `undefined` means that a read got no reply: the state is unknown, and the read

@@ -5,7 +5,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const OPTIONS = { mode: CreateMode.persistentSequential };
 const NAME = /^\/jobs\/_c_[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}-job-\d{10}$/;

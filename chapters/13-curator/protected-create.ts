@@ -22,7 +22,7 @@ import {
   type Data,
 } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { guaranteedDelete, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import { guaranteedDelete, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { aString } from '#runtime/option-validation.js';
 
 /** Options for `protectedCreate`. */

@@ -5,8 +5,8 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type RetryOptions, retry } from '#13-curator/retry.js';
-import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
-import type { ReceivedRequest, ScriptedConnection } from '#testing/fixtures/scripted-server.js';
+import { ClientFixture, replyWithData } from '#tests/fixtures/client-fixture.js';
+import type { ReceivedRequest, ScriptedConnection } from '#tests/fixtures/scripted-server.js';
 
 const { delete: deleteOp, sync } = OpCode;
 const { NoNode, OK, SessionMoved, ThrottledOp } = ErrorCode;

@@ -17,7 +17,7 @@ import { CALL_OPTIONS, milliseconds, withinLimits } from '#10-client-cnxn/reques
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { isCausedByExpiry } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { SizeCheck } from '#13-curator/size-check.js';
+import { SizeCheck } from '#13-curator/retries/size-check.js';
 import { aBoolean, aFunction, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
 /** Options for `retry`. Without a limit, it retries for as long as the client lives. */

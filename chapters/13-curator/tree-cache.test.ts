@@ -4,7 +4,7 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
+import type { CacheChange, CachedNode } from '#13-curator/cache/cache-changes.js';
 import { type CacheOptions, openCache, type TreeCache } from '#13-curator/tree-cache.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';

@@ -11,10 +11,15 @@ import {
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { runInSessions, type SessionProvider } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { type CacheChange, CacheChangeBuffer, type CachedNode, type CacheEvents } from '#13-curator/cache-changes.js';
+import {
+  type CacheChange,
+  CacheChangeBuffer,
+  type CachedNode,
+  type CacheEvents,
+} from '#13-curator/cache/cache-changes.js';
+import { type Subtree, TreeReader } from '#13-curator/cache/tree-reader.js';
 import { CachedTree, type TreeSource } from '#13-curator/cached-tree.js';
 import { sleep } from '#13-curator/retry.js';
-import { type Subtree, TreeReader } from '#13-curator/tree-reader.js';
 import { Emitter } from '#runtime/emitter.js';
 import { aBoolean, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 

@@ -7,13 +7,13 @@ import { type ConfigEntry, ConfigError, invalidValueError } from '#07-standalone
 import { INT_MAX } from '#07-standalone-startup/config/value-types.js';
 import { QuorumHierarchical } from '#14-leader-election/quorum-hierarchical.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
-import { rolesOf } from '#14-leader-election/quorum-members.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
-import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { findGroupConfigError } from '#14-leader-election/quorums.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { parseServerLine } from '#14-leader-election/server-line.js';
+import { rolesOf } from '#14-leader-election/servers/quorum-members.js';
+import type { QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
+import { parseServerLine } from '#14-leader-election/servers/server-line.js';
 
 export interface QuorumOptions {
   /** Whether a server may have more than one address. Default: false. */

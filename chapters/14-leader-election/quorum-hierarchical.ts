@@ -1,15 +1,16 @@
 /** The quorum verifier for groups and weights: a quorum needs a weighted majority in a majority of the groups. */
+
+import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
+import { effectiveWeight, failuresTolerated, type GroupConfig, hasGroupMajority } from '#14-leader-election/quorums.js';
 import {
   formatServerLines,
   inJavaHashMapOrder,
   membersOf,
   rolesOf,
   sameMembers,
-} from '#14-leader-election/quorum-members.js';
-import type { QuorumServer } from '#14-leader-election/quorum-server.js';
-import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { effectiveWeight, failuresTolerated, type GroupConfig, hasGroupMajority } from '#14-leader-election/quorums.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+} from '#14-leader-election/servers/quorum-members.js';
+import type { QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 
 /** @apache server.quorum.flexible.QuorumHierarchical */
 export class QuorumHierarchical implements QuorumVerifier {

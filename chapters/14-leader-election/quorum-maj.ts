@@ -1,10 +1,10 @@
 /** The default quorum verifier: a quorum is more than half of the voters. */
 
-import { formatServerLines, membersOf, rolesOf, sameMembers } from '#14-leader-election/quorum-members.js';
-import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import { failuresTolerated, hasMajority } from '#14-leader-election/quorums.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import { formatServerLines, membersOf, rolesOf, sameMembers } from '#14-leader-election/servers/quorum-members.js';
+import type { QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 
 /** @apache server.quorum.flexible.QuorumMaj */
 export class QuorumMaj implements QuorumVerifier {

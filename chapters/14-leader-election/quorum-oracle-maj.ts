@@ -6,8 +6,8 @@
  * they are partitioned from each other.
  */
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
-import type { QuorumServer } from '#14-leader-election/quorum-server.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 
 /** With more voters, the oracle is never consulted. */
 const MAX_VOTERS = 2;

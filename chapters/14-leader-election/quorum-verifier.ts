@@ -1,6 +1,6 @@
 /** The interface to an ensemble's configuration: its members, and which sets of them form a quorum. */
-import type { QuorumServer } from '#14-leader-election/quorum-server.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 
 /**
  * Every implementation must guarantee quorum intersection: **any two quorums share a server**. That server has seen the

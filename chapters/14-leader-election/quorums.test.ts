@@ -9,8 +9,8 @@ import {
   hasGroupQuorum,
   hasMajority,
 } from '#14-leader-election/quorums.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
-import { proves } from '#testing/harness/proves.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
+import { proves } from '#tests/harness/proves.js';
 
 const ids = (...numbers: number[]): Set<ServerId> => new Set(numbers.map((number) => serverId(BigInt(number))));
 const oneTo = (count: number): number[] => Array.from({ length: count }, (_, index) => index + 1);

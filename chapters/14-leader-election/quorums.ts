@@ -9,8 +9,8 @@
  * Both kinds guarantee quorum intersection: any two quorums share a voter, and in the hierarchical case one with
  * nonzero weight. That follows from "more than half", applied once for majorities and twice for groups.
  */
-import type { PeerRole } from '#14-leader-election/quorum-server.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 
 /** The configured groups and weights, such as `group.1=1:2:3` and `weight.3=0`. */
 export interface GroupConfig {

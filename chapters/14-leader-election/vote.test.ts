@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const LOOKING: Vote = {
   leader: serverId(3n),

@@ -1,6 +1,6 @@
 /** A vote: the proposed leader, with the zxid and epoch that rank it. */
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 
 /**
  * What a server is doing at the moment. It is looking while it has no leader.

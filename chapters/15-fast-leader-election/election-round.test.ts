@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
-import type { PeerRole, QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import type { PeerRole, QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import {
   type Candidate,
@@ -14,7 +14,7 @@ import {
   shouldReply,
   totalOrderPredicate,
 } from '#15-fast-leader-election/election-round.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const sid = (id: number): ServerId => serverId(BigInt(id));
 

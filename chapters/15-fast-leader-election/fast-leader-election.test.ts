@@ -3,16 +3,16 @@ import type { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
-import type { PeerRole } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
-import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 import { decodeNotification, encodeNotification } from '#15-fast-leader-election/notification.js';
+import type { ElectingPeer } from '#15-fast-leader-election/peer/electing-peer.js';
 import type { ElectionConnections } from '#15-fast-leader-election/quorum-cnx-manager.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const sid = (id: number): ServerId => serverId(BigInt(id));
 

@@ -13,11 +13,8 @@
 import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import type { Address, Timer, World } from '#00-introduction/world.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
-import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
-import { DEFAULT_ELECTION_OPTIONS, type FastLeaderElectionOptions } from '#15-fast-leader-election/election-options.js';
-import { ElectionReporter } from '#15-fast-leader-election/election-reporter.js';
 import {
   type Candidate,
   ElectionRound,
@@ -25,7 +22,6 @@ import {
   NOTIFICATION_VERSION,
   shouldReply,
 } from '#15-fast-leader-election/election-round.js';
-import { Electorate } from '#15-fast-leader-election/electorate.js';
 import { ElectionExtensions } from '#15-fast-leader-election/extensions/election-extensions.js';
 import {
   decodeNotification,
@@ -33,7 +29,14 @@ import {
   type Notification,
   NotificationError,
 } from '#15-fast-leader-election/notification.js';
+import type { ElectingPeer } from '#15-fast-leader-election/peer/electing-peer.js';
+import {
+  DEFAULT_ELECTION_OPTIONS,
+  type FastLeaderElectionOptions,
+} from '#15-fast-leader-election/peer/election-options.js';
+import { Electorate } from '#15-fast-leader-election/peer/electorate.js';
 import type { ElectionConnections, QuorumCnxPeer } from '#15-fast-leader-election/quorum-cnx-manager.js';
+import { ElectionReporter } from '#15-fast-leader-election/reporting/election-reporter.js';
 
 /** The state of one call to `lookForLeader`. */
 interface ElectionAttempt {

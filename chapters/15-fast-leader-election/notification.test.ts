@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import {
   configVersionOf,
@@ -10,7 +10,7 @@ import {
   encodeNotification,
   NotificationError,
 } from '#15-fast-leader-election/notification.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const vote: Vote = {
   leader: serverId(3n),

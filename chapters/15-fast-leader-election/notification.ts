@@ -19,7 +19,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 
 export interface Notification {

@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import type { Address, Connection } from '#00-introduction/world.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { decodeInitialMessage, encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import {
   type QuorumCnxEvent,
@@ -15,7 +15,7 @@ import {
 import { ElectionTranscript } from '#simulator/cluster/election/election-transcript.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const PORT = 3888;
 const MAX_ID = 2n ** 63n - 1n;

@@ -12,7 +12,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import type { Address, Connection, World } from '#00-introduction/world.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { ConnectBackoff } from '#15-fast-leader-election/connections/connect-backoff.js';
 import {
   type ConnectTimeouts,

@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { receiveSnapshot, sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { type ChannelPair, createChannelPair } from '#testing/fixtures/channel-pair.js';
-import { describeTree } from '#testing/fixtures/model-tree.js';
-import { createNode } from '#testing/fixtures/sample-log.js';
-import { proves } from '#testing/harness/proves.js';
+import { type ChannelPair, createChannelPair } from '#tests/fixtures/channel-pair.js';
+import { describeTree } from '#tests/fixtures/model-tree.js';
+import { createNode } from '#tests/fixtures/sample-log.js';
+import { proves } from '#tests/harness/proves.js';
 
 const OPTIONS = { extendedTypes: true, digest: true };
 

@@ -15,7 +15,7 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { type SessionId, sessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { fromSnapshotPath, TERMINATOR } from '#20-data-files/snapshot-format.js';
 import { writeAclTable, writeNode, writeSessions } from '#20-data-files/snapshot-writer.js';
-import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
+import { ChannelError, type QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { type TreeWriter, writeTree } from '#32-storage/snapshot-task.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 

@@ -12,14 +12,14 @@ import type { Timer } from '#00-introduction/world.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { LeaderHealth } from '#17-leader/health/leader-health.js';
 import { LearnerThrottle } from '#17-leader/health/learner-throttle.js';
-import { type LeaderTimeouts, leaderTimeouts } from '#17-leader/leader-timeouts.js';
 import { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
-import type { Leadership } from '#17-leader/leadership.js';
 import type { Broadcast, LearnerProgress } from '#17-leader/learner-handler.js';
 import type { LearnerRegistry } from '#17-leader/learner-registry.js';
+import { type LeaderTimeouts, leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
+import type { Leadership } from '#17-leader/lifecycle/leadership.js';
 import { PingRounds } from '#17-leader/ping-rounds.js';
+import { decodeSessions, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { decodeSessions, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
 import { type AckEpochPacket, type LearnerInfoPacket, type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 
 export class LeaderBroadcast implements Broadcast {

@@ -17,18 +17,18 @@ import type { RequestProcessor } from '#12-request-processors/prep-request-proce
 import type { PrimaryChain } from '#12-request-processors/primary-chain.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { LearnerStats } from '#12-request-processors/request-chain.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { ProposalBacklog } from '#17-leader/health/proposal-backlog.js';
-import { setupRequestProcessors } from '#17-leader/leader-chain.js';
-import type { Leadership } from '#17-leader/leadership.js';
 import type { LearnerProgress } from '#17-leader/learner-handler.js';
-import { decodeLearnerRequest } from '#17-leader/learner-request.js';
+import type { Leadership } from '#17-leader/lifecycle/leadership.js';
 import { type ProposalSink, Proposals } from '#17-leader/proposals.js';
 import { ReconfigCoordinator } from '#17-leader/reconfig/reconfig-coordinator.js';
+import { setupRequestProcessors } from '#17-leader/requests/leader-chain.js';
+import { decodeLearnerRequest } from '#17-leader/requests/learner-request.js';
 import { LeaderStats } from '#17-leader/stats/leader-stats.js';
+import { encodeRevalidateResult, type SessionTimeout } from '#29-zab/channel/packet-codec.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberLog } from '#29-zab/member/member-log.js';
-import { encodeRevalidateResult, type SessionTimeout } from '#29-zab/packet-codec.js';
 import type { RequestPacket, RevalidatePacket } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 

@@ -11,14 +11,14 @@
  * @apache server.quorum.Leader
  */
 import type { Listener, Timer } from '#00-introduction/world.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { enforceInitLimit } from '#17-leader/health/init-limit-deadline.js';
 import { LaterEpochCheck } from '#17-leader/health/later-epoch-check.js';
 import { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
-import { Leadership, LeadershipEndedError } from '#17-leader/leadership.js';
-import { listenOrBackOff } from '#17-leader/learner-cnx-acceptor.js';
 import type { DiscoveryResult, HandshakeChannel, LearnerMaster, LearnerProgress } from '#17-leader/learner-handler.js';
 import { LearnerRegistry } from '#17-leader/learner-registry.js';
+import { Leadership, LeadershipEndedError } from '#17-leader/lifecycle/leadership.js';
+import { listenOrBackOff } from '#17-leader/lifecycle/learner-cnx-acceptor.js';
 import { AdminChanges } from '#17-leader/reconfig/admin-changes.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
 import { NewEpoch } from '#29-zab/new-epoch.js';

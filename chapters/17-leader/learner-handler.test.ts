@@ -11,12 +11,12 @@ import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { receiveSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
-import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
+import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { createRequest } from '#testing/clients/requests.js';
-import { encodeInt, encodeLearnerInfo, encodeRawPacket } from '#testing/fixtures/raw-packets.js';
-import { proves } from '#testing/harness/proves.js';
+import { createRequest } from '#tests/clients/requests.js';
+import { encodeInt, encodeLearnerInfo, encodeRawPacket } from '#tests/fixtures/raw-packets.js';
+import { proves } from '#tests/harness/proves.js';
 
 const EPOCH = 1n;
 const NONE = zxid(-1n);

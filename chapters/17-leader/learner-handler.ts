@@ -13,15 +13,15 @@
 import { invariant } from '#00-introduction/invariant.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
-import { forceSnapshot } from '#16-leader-follower-sync/forced-snapshot.js';
-import { withHistoryInMemory } from '#16-leader-follower-sync/history-in-memory.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import { forceSnapshot } from '#16-leader-follower-sync/extensions/forced-snapshot.js';
+import { withHistoryInMemory } from '#16-leader-follower-sync/extensions/history-in-memory.js';
 import { syncFollower } from '#16-leader-follower-sync/synchronization.js';
 import { LearnerLimits } from '#17-leader/health/learner-limits.js';
 import type { LearnerTraffic } from '#17-leader/stats/learner-traffic.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
-import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import {
   epochZxid,
   type LearnerInfoPacket,

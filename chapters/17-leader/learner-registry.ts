@@ -9,13 +9,13 @@ import { invariant } from '#00-introduction/invariant.js';
 import type { Connection } from '#00-introduction/world.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import type { LearnerStats } from '#12-request-processors/request-chain.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { LearnerAdmission, replacedError } from '#17-leader/health/learner-admission.js';
 import type { LearnerSet } from '#17-leader/leader-zookeeper-server.js';
 import { LearnerHandler, type LearnerMaster, type LearnerProgress } from '#17-leader/learner-handler.js';
 import { LearnerTraffic } from '#17-leader/stats/learner-traffic.js';
-import { encodePacket } from '#29-zab/packet-codec.js';
-import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
+import { encodePacket } from '#29-zab/channel/packet-codec.js';
+import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { type LearnerInfoPacket, PacketType } from '#29-zab/quorum-packets.js';
 
 const MAX_UNIDENTIFIED_CONNECTIONS = 100;

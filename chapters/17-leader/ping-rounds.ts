@@ -5,8 +5,8 @@
  * or a suspended VM) sent no pings, so when it resumes, those sessions look silent although their clients never were. Until
  * every learner has reported again, the leader may only expire sessions that were already overdue at the last report.
  */
-import type { ServerId } from '#14-leader-election/server-id.js';
-import type { LeaderTimeouts } from '#17-leader/leader-timeouts.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import type { LeaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
 
 export class PingRounds {
   private readonly maxGapMs: number;

@@ -4,11 +4,11 @@ import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import { Proposals } from '#17-leader/proposals.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const SERVERS = ['participant', 'participant', 'participant', 'observer'].map(
   (role, index) => `server.${index + 1}=zoo${index + 1}:2888:3888:${role}`,

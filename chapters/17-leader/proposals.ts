@@ -17,10 +17,10 @@
 import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import { encodePacket } from '#29-zab/channel/packet-codec.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { encodePacket } from '#29-zab/packet-codec.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';

@@ -11,7 +11,7 @@ import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { leaderAddresses } from '#18-follower/leader-connector.js';
 import type { LearnerBehavior, LearnerContext, LearnerRole } from '#18-follower/learner-role.js';
-import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
 import {
   type HandshakePacket,
   type InformAndActivatePacket,

@@ -7,7 +7,7 @@ import {
   SimulatedEnsemble,
   type SimulatedEnsembleOptions,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const INIT_LIMIT_MS = 20_000;
 const SYNC_LIMIT_MS = 10_000;

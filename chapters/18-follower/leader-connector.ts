@@ -6,10 +6,10 @@
 
 import type { Address, Timer } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
-import type { LearnerReconfig } from '#18-follower/learner-reconfig.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import type { LearnerReconfig } from '#18-follower/extensions/learner-reconfig.js';
+import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import type { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import { formatAddress } from '#runtime/network-error.js';
 

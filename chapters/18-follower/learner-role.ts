@@ -2,7 +2,7 @@
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { MasterAddress, Upstream } from '#18-follower/leader-connector.js';
 import type { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';

@@ -11,10 +11,10 @@ import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js
 import type { Upstream } from '#18-follower/leader-connector.js';
 import { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
 import type { LearnerBehavior, LearnerRole } from '#18-follower/learner-role.js';
+import { decodeMovedSession } from '#29-zab/channel/packet-codec.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { LogStalledError, MemberLog } from '#29-zab/member/member-log.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
-import { decodeMovedSession } from '#29-zab/packet-codec.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 
 const TXN_HEADER_BYTES = 32;

@@ -23,11 +23,11 @@ import { SyncTap } from '#18-follower/extensions/sync-tap.js';
 import { LeaderConnector, type Upstream } from '#18-follower/leader-connector.js';
 import type { LearnerBehavior } from '#18-follower/learner-role.js';
 import { LearnerZooKeeperServer, recordSyncTime } from '#18-follower/learner-zookeeper-server.js';
+import { encodePacket } from '#29-zab/channel/packet-codec.js';
+import { ChannelError, type QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
 import { LogStalledError } from '#29-zab/member/member-log.js';
 import { acceptEpoch } from '#29-zab/new-epoch.js';
-import { encodePacket } from '#29-zab/packet-codec.js';
-import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
 import { OutOfOrderError } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 

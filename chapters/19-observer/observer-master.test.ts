@@ -2,12 +2,12 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { serverId } from '#14-leader-election/server-id.js';
-import { QuorumChannel } from '#29-zab/quorum-channel.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
+import { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { encodeInt, encodeLearnerInfo, encodeRawPacket } from '#testing/fixtures/raw-packets.js';
-import { proves } from '#testing/harness/proves.js';
+import { encodeInt, encodeLearnerInfo, encodeRawPacket } from '#tests/fixtures/raw-packets.js';
+import { proves } from '#tests/harness/proves.js';
 
 const MASTER_PORT = 2191;
 const OBSERVERS = [4, 5, 6, 7, 8, 9, 10, 11, 12, 13];

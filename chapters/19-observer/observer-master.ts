@@ -16,10 +16,8 @@ import type { Listener, Timer } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { isReconfigTxn } from '#06-network-protocol/txn.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { FORWARDED_BUDGET_BYTES } from '#17-leader/health/learner-throttle.js';
-import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
-import { listenForLearners } from '#17-leader/learner-cnx-acceptor.js';
 import type {
   Broadcast,
   DiscoveryResult,
@@ -28,13 +26,21 @@ import type {
   LearnerProgress,
 } from '#17-leader/learner-handler.js';
 import { LearnerRegistry } from '#17-leader/learner-registry.js';
+import { leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
+import { listenForLearners } from '#17-leader/lifecycle/learner-cnx-acceptor.js';
 import type { ObserverRelay } from '#18-follower/follower.js';
 import type { LearnerContext } from '#18-follower/learner-role.js';
-import { SessionRoutes } from '#19-observer/session-routes.js';
+import { SessionRoutes } from '#19-observer/extensions/session-routes.js';
+import {
+  decodePacket,
+  decodeSessions,
+  encodePacket,
+  peekRecord,
+  unexpectedPacket,
+} from '#29-zab/channel/packet-codec.js';
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { decodePacket, decodeSessions, encodePacket, peekRecord, unexpectedPacket } from '#29-zab/packet-codec.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
 import {
   type AckEpochPacket,
   epochZxid,

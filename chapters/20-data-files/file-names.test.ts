@@ -10,7 +10,7 @@ import {
   sortSnapshotNames,
   VERSION_DIR,
 } from '#20-data-files/file-names.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const FILE_NAMES = [
   'acceptedEpoch',

@@ -2,9 +2,9 @@ import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
-import { TxnLogError } from '#20-data-files/txn-log-error.js';
+import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { readTxnLog, type TxnLogEnd } from '#20-data-files/txn-log-reader.js';
-import { createNode, type SampleLog, sampleLog } from '#testing/fixtures/sample-log.js';
+import { createNode, type SampleLog, sampleLog } from '#tests/fixtures/sample-log.js';
 
 const logOf = (data: readonly Buffer[]): SampleLog =>
   sampleLog(

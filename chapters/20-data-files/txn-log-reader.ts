@@ -13,8 +13,8 @@ import { hex, NO_ZXID } from '#06-network-protocol/ids.js';
 import { readTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
+import { corruptLogError, TxnLogError, toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';
 import { classifyTail, hasUnwrittenSector, type LogTail } from '#20-data-files/torn-tail.js';
-import { corruptLogError, TxnLogError, toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
 import {
   END_OF_ENTRY,
   ENTRY_OVERHEAD_BYTES,

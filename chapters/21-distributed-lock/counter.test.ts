@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { Counter } from '#21-distributed-lock/counter.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { injectFaultAtEachStep } from '#testing/workloads/fault-at-each-step.js';
+import { injectFaultAtEachStep } from '#tests/workloads/fault-at-each-step.js';
 
 async function start() {
   const zoo = new SimulatedServer({ seed: 1 });

@@ -12,7 +12,7 @@ import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { abortable } from '#21-distributed-lock/support/run-with-limits.js';

@@ -18,7 +18,7 @@ import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { randomUuid } from '#13-curator/protected-create.js';
-import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { waitForDeletion } from '#21-distributed-lock/barrier.js';
 import { createContenderNode, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
 import { withoutContainers } from '#21-distributed-lock/support/client-view.js';

@@ -6,8 +6,8 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { Queue, type QueueItem } from '#21-distributed-lock/queue.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { ClientFixture, stat } from '#testing/fixtures/client-fixture.js';
-import { injectFaultAtEachStep } from '#testing/workloads/fault-at-each-step.js';
+import { ClientFixture, stat } from '#tests/fixtures/client-fixture.js';
+import { injectFaultAtEachStep } from '#tests/workloads/fault-at-each-step.js';
 
 async function start() {
   const zoo = new SimulatedServer({ seed: 1 });

@@ -12,7 +12,7 @@
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions, type Data } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { withRetry } from '#13-curator/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import { QueueConsumer } from '#21-distributed-lock/queue/consumer.js';
 import { buildEntry, entriesPath } from '#21-distributed-lock/queue/layout.js';
 import { QueueProducer } from '#21-distributed-lock/queue/producer.js';

@@ -17,7 +17,7 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Grant, HeldLock } from '#21-distributed-lock/held-lock.js';
 import { type LockNode, makePath, sortBySequence } from '#21-distributed-lock/lock-internals.js';
 import {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { World } from '#00-introduction/world.js';
 import { Balancer, type BalancerOptions } from '#23-load-balancing/balancer.js';
 import { NoInstanceError } from '#23-load-balancing/instance-pool.js';
-import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
+import type { ServiceInstance } from '#23-load-balancing/registry/service-instance.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const instance = (id: string, changes: Partial<ServiceInstance> = {}): ServiceInstance => ({

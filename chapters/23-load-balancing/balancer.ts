@@ -9,7 +9,7 @@ import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions, milliseconds, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { InstancePool } from '#23-load-balancing/instance-pool.js';
-import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
+import type { ServiceInstance } from '#23-load-balancing/registry/service-instance.js';
 import { type Candidate, type Strategy, type StrategyName, strategies } from '#23-load-balancing/strategies.js';
 import { Emitter } from '#runtime/emitter.js';
 import { aFunction, aString, integerInRange, type OptionSchema } from '#runtime/option-validation.js';

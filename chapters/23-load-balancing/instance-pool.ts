@@ -10,7 +10,7 @@
  * @apache curator.DownInstancePolicy
  */
 import type { Clock } from '#00-introduction/world.js';
-import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
+import type { ServiceInstance } from '#23-load-balancing/registry/service-instance.js';
 import type { Candidate, Strategy } from '#23-load-balancing/strategies.js';
 
 /** Thrown by `Balancer.call` when the service has no available instances. */

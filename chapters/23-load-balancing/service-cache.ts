@@ -4,7 +4,7 @@
  * @apache curator.ServiceCache
  */
 import type { Log } from '#00-introduction/world.js';
-import type { CachedNode } from '#13-curator/cache-changes.js';
+import type { CachedNode } from '#13-curator/cache/cache-changes.js';
 import { CachedList } from '#13-curator/nodes/cached-list.js';
 import type { TreeCache } from '#13-curator/tree-cache.js';
 import {
@@ -12,7 +12,7 @@ import {
   endpointOf,
   type ServiceInstance,
   serializeInstance,
-} from '#23-load-balancing/service-instance.js';
+} from '#23-load-balancing/registry/service-instance.js';
 
 /**
  * The instances of a service, returned by `ServiceDiscovery.watch`. While ZooKeeper is unreachable, it keeps the last

@@ -20,10 +20,10 @@ import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { NAME_OPTION, NODE_OPTIONS, type NodeOptions, PersistentNode } from '#13-curator/nodes/persistent-node.js';
 import { TreeCache } from '#13-curator/tree-cache.js';
 import { BALANCER_OPTIONS, Balancer, type BalancerOptions } from '#23-load-balancing/balancer.js';
-import { INSTANCE_CHANGES, type InstanceChanges, Registration } from '#23-load-balancing/registration.js';
-import { type Connect, RenewingSession } from '#23-load-balancing/renewing-session.js';
+import { INSTANCE_CHANGES, type InstanceChanges, Registration } from '#23-load-balancing/registry/registration.js';
+import { type Connect, RenewingSession } from '#23-load-balancing/registry/renewing-session.js';
+import { serializeInstance } from '#23-load-balancing/registry/service-instance.js';
 import { ServiceCache } from '#23-load-balancing/service-cache.js';
-import { serializeInstance } from '#23-load-balancing/service-instance.js';
 import { aFunction, aString, integerInRange, type OptionSchema, required } from '#runtime/option-validation.js';
 
 /** Describes the instance to register. */

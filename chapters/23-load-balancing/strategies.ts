@@ -5,7 +5,7 @@
 import type { Random } from '#00-introduction/world.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { HashRing } from '#23-load-balancing/hash-ring.js';
-import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
+import type { ServiceInstance } from '#23-load-balancing/registry/service-instance.js';
 
 /** An instance that is eligible for a call. */
 export interface Candidate {

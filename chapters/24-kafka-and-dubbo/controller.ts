@@ -13,7 +13,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { MultiException } from '#10-client-cnxn/client-errors.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { CacheChange } from '#13-curator/cache-changes.js';
+import type { CacheChange } from '#13-curator/cache/cache-changes.js';
 import { openCache, type TreeCache } from '#13-curator/tree-cache.js';
 import type { ControllerTerm } from '#24-kafka-and-dubbo/controller-election.js';
 import {

@@ -10,7 +10,7 @@ import {
   encodePartitionState,
   encodeTopic,
 } from '#24-kafka-and-dubbo/kafka-layout.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const BROKER =
   '{"features":{},"listener_security_protocol_map":{"PLAINTEXT":"PLAINTEXT"},"endpoints":["PLAINTEXT://127.0.0.1:9092"],"jmx_port":-1,"port":9092,"host":"127.0.0.1","version":5,"timestamp":"1797977600321"}';

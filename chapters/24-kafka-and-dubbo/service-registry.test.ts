@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
+import { type Category, urlDecode, urlEncode } from '#24-kafka-and-dubbo/dubbo/service-url.js';
 import { ServiceRegistry } from '#24-kafka-and-dubbo/service-registry.js';
-import { type Category, urlDecode, urlEncode } from '#24-kafka-and-dubbo/service-url.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const SESSION_TIMEOUT_MS = 4000;
 

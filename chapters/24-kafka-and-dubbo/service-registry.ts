@@ -13,9 +13,9 @@
  * @apache dubbo.registry.zookeeper.ZookeeperRegistry
  */
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { RenewingSession } from '#23-load-balancing/renewing-session.js';
+import { RenewingSession } from '#23-load-balancing/registry/renewing-session.js';
+import { type Category, categoryPath, urlDecode, urlEncode } from '#24-kafka-and-dubbo/dubbo/service-url.js';
 import { maintainEphemeralNode } from '#24-kafka-and-dubbo/persistent-node.js';
-import { type Category, categoryPath, urlDecode, urlEncode } from '#24-kafka-and-dubbo/service-url.js';
 
 /** Called with the full, unordered list of URLs in a category whenever it changes. */
 export type NotifyListener = (category: Category, urls: readonly string[]) => void;

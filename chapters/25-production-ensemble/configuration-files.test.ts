@@ -11,12 +11,12 @@ import { type Disk, DiskError } from '#00-introduction/world.js';
 import { type PeerConfiguration, readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import { ConfigurationFiles } from '#25-production-ensemble/configuration-files.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { isWindows } from '#testing/harness/platform.node.js';
-import { proves } from '#testing/harness/proves.js';
+import { isWindows } from '#tests/harness/platform.node.js';
+import { proves } from '#tests/harness/proves.js';
 
 const THREE = 'server.1=zoo1:2888:3888\nserver.2=zoo2:2888:3888\nserver.3=zoo3:2888:3888';
 const HEAD = `# of the payout service

@@ -29,14 +29,14 @@ import { type ConfigEntry, ConfigError } from '#07-standalone-startup/config/con
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { isQuorumKey, parseQuorum, type QuorumOptions, readQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { ConfigurationStore } from '#25-production-ensemble/membership.js';
 import {
   encodeMembershipFile,
   linesOf,
   MEMBERSHIP_FILE,
   serverLinesOf,
-} from '#25-production-ensemble/membership-file.js';
+} from '#25-production-ensemble/reconfig/membership-file.js';
 import type { WriteBarrier } from '#32-storage/txn-log.js';
 import { probeReplacement, replaceFileAsync } from '#runtime/atomic-file.js';
 import { parentDirectory } from '#runtime/disk-path.js';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
 import { MAX_NAMESPACES, NamespaceSummaries } from '#12-request-processors/stats/namespace-stats.js';
 import { metrics, resetMetrics } from '#26-monitoring/metrics.js';
 import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';

@@ -6,10 +6,10 @@
  */
 
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
 import type { NamedSummary, RoleReport } from '#12-request-processors/request-chain.js';
-import { namespaceSummaries, quotaMetrics } from '#26-monitoring/namespace-metrics.js';
-import { formatDecimal } from '#26-monitoring/text-format.js';
+import { formatDecimal } from '#26-monitoring/four-letter-words/text-format.js';
+import { namespaceSummaries, quotaMetrics } from '#26-monitoring/sources/namespace-metrics.js';
 import { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
 /** A standalone server or ensemble member that has metrics. */

@@ -3,22 +3,16 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, test, vi } from 'vitest';
 import { DataDirs } from '#27-log-purging/data-dirs.js';
 import { findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
-import { corruptSnapshot, findGap } from '#27-log-purging/simulation/log-gap-check.js';
 import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
 import type { Database } from '#32-storage/database.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
+import { corruptSnapshot, findGap } from '#simulator/checkers/log-gap-check.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import {
-  DATABASE_SETTINGS,
-  DataDirFixture,
-  LOG_DIR,
-  newTree,
-  SNAPSHOT_DIR,
-} from '#testing/fixtures/data-dir-fixture.js';
-import { createNode } from '#testing/fixtures/sample-log.js';
-import { proves } from '#testing/harness/proves.js';
+import { DATABASE_SETTINGS, DataDirFixture, LOG_DIR, newTree, SNAPSHOT_DIR } from '#tests/fixtures/data-dir-fixture.js';
+import { createNode } from '#tests/fixtures/sample-log.js';
+import { proves } from '#tests/harness/proves.js';
 
 const SETTINGS = { ...DATABASE_SETTINGS, snapCount: 6 };
 const DIRECTORIES = { snapshotDirectory: '/data/version-2', logDirectory: '/logs/version-2' };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { COORDINATOR, CommitCluster, PARTICIPANTS } from '#28-two-and-three-phase-commit/simulation/commit-cluster.js';
+import { COORDINATOR, CommitCluster, PARTICIPANTS } from '#simulator/cluster/protocols/commit-cluster.js';
 
 const PREPARE = { kind: 'prepare', transaction: 'batch=7', members: [COORDINATOR, ...PARTICIPANTS] } as const;
 const ASK = { kind: 'ask', transaction: 'batch=7' } as const;

@@ -5,8 +5,8 @@ import { EpochFileError } from '#20-data-files/epoch-file.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { interceptDisk } from '#testing/fixtures/intercepted-disk.js';
-import { proves } from '#testing/harness/proves.js';
+import { interceptDisk } from '#tests/fixtures/intercepted-disk.js';
+import { proves } from '#tests/harness/proves.js';
 
 const DIRECTORY = '/data/version-2';
 

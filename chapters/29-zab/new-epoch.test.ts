@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { Epochs } from '#29-zab/epochs.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import { NewEpoch, type StateSummary } from '#29-zab/new-epoch.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const SERVERS = ['participant', 'participant', 'participant', 'observer'].map(
   (role, index) => `server.${index + 1}=zoo${index + 1}:2888:3888:${role}`,

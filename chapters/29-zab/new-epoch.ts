@@ -23,11 +23,11 @@
  */
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
+import { ChannelError, type QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { Epochs } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
-import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { type AckEpochPacket, NO_PACKET_ZXID, PacketType } from '#29-zab/quorum-packets.js';
 import type { Database } from '#32-storage/database.js';
 

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OutOfOrderError, PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const LAST = 0x1_0000_0005n;
 const txn = (number: bigint): LoggedTxn => ({ zxid: zxid(number), bytes: Buffer.from(`${number}`) });

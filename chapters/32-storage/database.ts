@@ -17,7 +17,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import type { Autopurge } from '#27-log-purging/purge.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
-import { maxStoredBytes } from '#32-storage/data-files.js';
+import { maxStoredBytes } from '#32-storage/database/data-files.js';
 import type { ResolvedSettings } from '#32-storage/database/database-settings.js';
 import { DatabaseStats } from '#32-storage/database/database-stats.js';
 import { historySources } from '#32-storage/database/history-sources.js';

@@ -7,9 +7,9 @@ import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js
 import type { Database } from '#32-storage/database.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
 import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { applyAll, DATABASE_SETTINGS, DataDirFixture, newTree } from '#testing/fixtures/data-dir-fixture.js';
-import { createNode } from '#testing/fixtures/sample-log.js';
-import { proves } from '#testing/harness/proves.js';
+import { applyAll, DATABASE_SETTINGS, DataDirFixture, newTree } from '#tests/fixtures/data-dir-fixture.js';
+import { createNode } from '#tests/fixtures/sample-log.js';
+import { proves } from '#tests/harness/proves.js';
 
 const mismatches = ({ peer }: SimulatedMember): number | undefined => peer?.database.divergence.mismatches;
 const errors = ({ machine }: SimulatedMember): string[] =>

@@ -14,7 +14,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { logsFrom, type SnapshotFileName } from '#20-data-files/file-names.js';
 import { expectedNextZxid } from '#20-data-files/next-zxid.js';
-import { DataFiles, type LoadedSnapshot, type RecoverySettings } from '#32-storage/data-files.js';
+import { DataFiles, type LoadedSnapshot, type RecoverySettings } from '#32-storage/database/data-files.js';
 import {
   logGapError,
   missingLogTailError,

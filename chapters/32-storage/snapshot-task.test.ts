@@ -7,9 +7,9 @@ import type { ACL } from '#05-jute/records/data.js';
 import { NO_SESSION, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
 import { approximateSnapshotBytes, removeUnfinishedSnapshots, takeSnapshot } from '#32-storage/snapshot-task.js';
-import { applyAll, DataDirFixture, newTree, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
-import { describeTree, type ModelOperation, ModelTree, operationArbitrary } from '#testing/fixtures/model-tree.js';
-import { proves } from '#testing/harness/proves.js';
+import { applyAll, DataDirFixture, newTree, SNAPSHOT_DIR } from '#tests/fixtures/data-dir-fixture.js';
+import { describeTree, type ModelOperation, ModelTree, operationArbitrary } from '#tests/fixtures/model-tree.js';
+import { proves } from '#tests/harness/proves.js';
 
 const WITH_LAST_ZXID = { lastZxid: true };
 

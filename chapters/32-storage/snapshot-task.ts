@@ -17,7 +17,7 @@ import { createCompressor } from '#20-data-files/io/snapshot-compression.js';
 import { EMPTY_DIGEST } from '#20-data-files/snapshot-format.js';
 import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { SnapshotFile } from '#32-storage/snapshot/snapshot-file.js';
-import type { SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
+import type { SnapshotThrottle } from '#32-storage/snapshot/snapshot-throttle.js';
 import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
 
 const SLICE_BYTES = 0x4_0000;

@@ -15,8 +15,8 @@ import {
   type SnapshotFileName,
   sortSnapshotNames,
 } from '#20-data-files/file-names.js';
+import { isSnapshotBehind, SnapshotThrottle } from '#32-storage/snapshot/snapshot-throttle.js';
 import { approximateSnapshotBytes, type SnapshotSettings, takeSnapshot } from '#32-storage/snapshot-task.js';
-import { isSnapshotBehind, SnapshotThrottle } from '#32-storage/snapshot-throttle.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import type { DataDirectories } from '#32-storage/truncate-log.js';
 import type { TxnLog, TxnLogSettings } from '#32-storage/txn-log.js';

@@ -8,8 +8,8 @@ import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { TxnLog, type TxnLogSettings } from '#32-storage/txn-log.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { createNode, sampleTransactions } from '#testing/fixtures/sample-log.js';
-import { proves } from '#testing/harness/proves.js';
+import { createNode, sampleTransactions } from '#tests/fixtures/sample-log.js';
+import { proves } from '#tests/harness/proves.js';
 
 const DIRECTORY = '/log';
 const HEADER_BYTES = 16;

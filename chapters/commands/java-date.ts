@@ -1,7 +1,7 @@
 /** Formats timestamps as Java does, for scripts that parse the output of Apache's tools. */
 import { isValidTime } from '#20-data-files/dump/format-record.js';
 
-export { formatJavaDate } from '#26-monitoring/text-format.js';
+export { formatJavaDate } from '#26-monitoring/four-letter-words/text-format.js';
 
 let shortDateFormat: Intl.DateTimeFormat | undefined;
 

@@ -1,6 +1,6 @@
 /** The entry point of the `zoowalk` command, which dispatches to its subcommands. */
 import { Command, CommanderError } from 'commander';
-import { FULL_VERSION } from '#07-standalone-startup/version.js';
+import { FULL_VERSION } from '#07-standalone-startup/config/version.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { filesCommand } from '#commands/files/files-command.node.js';
 import { ensembleCommand } from '#commands/server/ensemble/ensemble-command.node.js';

@@ -1,7 +1,7 @@
 /** A worker process for the closing demo. It runs the learner's file and keeps the order counter in ZooKeeper. */
 import { setTimeout } from 'node:timers/promises';
 import { PayoutWorker } from '#00-introduction/payout-worker.js';
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 
 const PAYMENT_MS = 700;
 const PAID = '/payout/paid';

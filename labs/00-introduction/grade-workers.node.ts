@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { exitOnBrokenPipe } from '#runtime/node/broken-pipe.node.js';
-import { spawnManaged } from '#testing/processes/child-process.node.js';
+import { spawnManaged } from '#tests/processes/child-process.node.js';
 import { terminalTheme } from '../runner/report/terminal.node.js';
 
 exitOnBrokenPipe();

@@ -3,8 +3,8 @@
  * replay.
  */
 import type { DataTree, TreeListener } from '#01-data-model/data-tree.js';
-import { CONTAINER_OWNER, ttlOwner } from '#01-data-model/ephemeral-owner.js';
-import { parentPath } from '#01-data-model/node-path.js';
+import { CONTAINER_OWNER, ttlOwner } from '#01-data-model/znode/ephemeral-owner.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, sessionId } from '#06-network-protocol/ids.js';

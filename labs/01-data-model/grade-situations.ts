@@ -1,7 +1,7 @@
 /** The situations that the contracts of lab 01 distinguish, which the differential test must reach. */
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { looksLikeTtl } from '#01-data-model/ephemeral-owner.js';
-import { parentPath } from '#01-data-model/node-path.js';
+import { looksLikeTtl } from '#01-data-model/znode/ephemeral-owner.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import { reach } from '../runner/checks/situations.js';
 import type { Step } from './grade-calls.js';
 

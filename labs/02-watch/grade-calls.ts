@@ -1,6 +1,6 @@
 /** The differential check for lab 02: every watch operation, in random order. */
 import { inspect } from 'node:util';
-import { parentPath } from '#01-data-model/node-path.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { TreeWatches, Watcher, WatchManager } from '#02-watch/watch-manager.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { EventType } from '#06-network-protocol/event-types.js';

@@ -3,9 +3,9 @@
  */
 import type { PrimitiveType } from '#04-serialization/record-type.js';
 import { flattenType } from '#05-jute/codegen/typescript-types.js';
-import { JuteError } from '#05-jute/jute-error.js';
+import { JuteError } from '#05-jute/parsing/jute-error.js';
+import { SymbolTable } from '#05-jute/parsing/symbol-table.js';
 import { type FieldDeclaration, qualifiedName, type Type } from '#05-jute/schema.js';
-import { SymbolTable } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';

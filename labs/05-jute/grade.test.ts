@@ -3,10 +3,10 @@
  */
 import { Buffer } from 'node:buffer';
 import { RecordParser, readField, writeField } from '#05-jute/jute-compiler.js';
-import { JuteError } from '#05-jute/jute-error.js';
+import { JuteError } from '#05-jute/parsing/jute-error.js';
+import { SymbolTable } from '#05-jute/parsing/symbol-table.js';
 import type { FieldDeclaration, RecordDeclaration, Type } from '#05-jute/schema.js';
 import { qualifiedName } from '#05-jute/schema.js';
-import { SymbolTable } from '#05-jute/symbol-table.js';
 import { TokenReader } from '#05-jute/token-reader.js';
 import { readSteps, writeSteps } from '#06-network-protocol/framing.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';

@@ -6,8 +6,8 @@ import { DiskError, NetworkError, type Random } from '#00-introduction/world.js'
 import { zxid } from '#06-network-protocol/ids.js';
 import { type PeerStateDependencies, PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
 import type { Election, Role } from '#08-cluster-startup/role.js';
-import type { PeerRole } from '#14-leader-election/quorum-server.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { Attempt } from '../runner/checks/attempt.js';

@@ -2,7 +2,7 @@
 
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { newStat } from '#01-data-model/data-node.js';
-import { parentPath } from '#01-data-model/node-path.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
@@ -13,10 +13,10 @@ import type { ChangeRecord } from '#12-request-processors/change-record.js';
 import { create } from '#12-request-processors/operations/create.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
 import type { TxnContext } from '#12-request-processors/operations/operation.js';
+import type { PrimaryState } from '#12-request-processors/operations/replica-state.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
-import type { PrimaryState } from '#12-request-processors/replica-state.js';
-import { createRequest, deleteRequest, setDataRequest } from '#testing/clients/requests.js';
-import { newState } from '#testing/fixtures/processor-fixtures.js';
+import { createRequest, deleteRequest, setDataRequest } from '#tests/clients/requests.js';
+import { newState } from '#tests/fixtures/processor-fixtures.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { reach } from '../runner/checks/situations.js';
 

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { CacheChange } from '#13-curator/cache-changes.js';
+import type { CacheChange } from '#13-curator/cache/cache-changes.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import type { NodeView } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';

@@ -8,7 +8,7 @@ import { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import type { EventTypeName } from '#06-network-protocol/event-types.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
-import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
+import type { CacheChange, CachedNode } from '#13-curator/cache/cache-changes.js';
 import type { CachedTree, TreeSource } from '#13-curator/cached-tree.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { withDisplayName } from '../runner/report/format-value.js';

@@ -3,14 +3,14 @@
  * installed, otherwise Zoowalk). The connection drops, and another client changes the tree in the meantime.
  */
 
-import { connect } from '#10-client-cnxn/connect.js';
+import { connect } from '#10-client-cnxn/api/connect.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { isPing, type PacketEntry, Transcript } from '#simulator/cluster/server/transcript.js';
-import { startApacheServer } from '#testing/peers/apache-server.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { startApacheServer } from '#tests/peers/apache-server.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import { LiveDiagram } from '../runner/live/live-diagram.node.js';
 import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
 

@@ -1,5 +1,5 @@
 /** A subscriber that applies each emitted change and detects those that are inconsistent with earlier ones. */
-import type { CacheChange, CachedNode } from '#13-curator/cache-changes.js';
+import type { CacheChange, CachedNode } from '#13-curator/cache/cache-changes.js';
 
 export class Subscriber {
   /** The changes received, such as `added /payout/w1`, each followed by its problem if it has one. */

@@ -1,6 +1,6 @@
 /** The differential check of lab 14: random calls with random configurations. */
 import type { GroupConfig } from '#14-leader-election/quorums.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';

@@ -1,6 +1,6 @@
 /** Random group configurations for the differential check of lab 14. */
 import type { GroupConfig } from '#14-leader-election/quorums.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { oneOf } from '../runner/checks/comparison.js';
 import { withDisplayName } from '../runner/report/format-value.js';

@@ -1,6 +1,6 @@
 /** Builds the group configurations for the checks of lab 14. */
 import type { GroupConfig } from '#14-leader-election/quorums.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
 export interface GroupSpec {

@@ -1,6 +1,6 @@
 /** The situations that the differential check of lab 14 counts, and the errors that a configuration has. */
 import type { GroupConfig } from '#14-leader-election/quorums.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { reach } from '../runner/checks/situations.js';
 
 export const SITUATIONS = {

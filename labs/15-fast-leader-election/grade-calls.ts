@@ -1,9 +1,9 @@
 /** The differential test of lab 15: random sequences of calls on an `ElectionRound`, under every kind of quorum. */
 import { inspect } from 'node:util';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import type { ElectionRound } from '#15-fast-leader-election/election-round.js';
-import { formatCandidate, formatVote } from '#15-fast-leader-election/vote-format.js';
+import { formatCandidate, formatVote } from '#15-fast-leader-election/reporting/vote-format.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, simplifyToward } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';

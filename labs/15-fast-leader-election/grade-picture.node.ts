@@ -3,13 +3,13 @@
  * or two Zoowalk servers if Apache is not installed. Its notifications are drawn as they pass through its connections,
  * and the other servers' decisions are read from their logs.
  */
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { decodeNotification } from '#15-fast-leader-election/notification.js';
-import { formatShortVote } from '#15-fast-leader-election/vote-format.js';
-import { VotingMember, type VotingMemberOptions } from '#testing/fixtures/voting-member.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { EnsembleUnderTest, eventually } from '#testing/processes/ensemble-under-test.node.js';
-import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { formatShortVote } from '#15-fast-leader-election/reporting/vote-format.js';
+import { VotingMember, type VotingMemberOptions } from '#tests/fixtures/voting-member.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { EnsembleUnderTest, eventually } from '#tests/processes/ensemble-under-test.node.js';
+import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import { LiveDiagram } from '../runner/live/live-diagram.node.js';
 
 const YOURS = 2;

@@ -3,11 +3,11 @@ import { zxid } from '#06-network-protocol/ids.js';
 import { QuorumHierarchical } from '#14-leader-election/quorum-hierarchical.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
-import type { QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import type { QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import type { Candidate } from '#15-fast-leader-election/election-round.js';
-import { NO_CANDIDATE_ID } from '#15-fast-leader-election/vote-format.js';
+import { NO_CANDIDATE_ID } from '#15-fast-leader-election/reporting/vote-format.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
 /** The active configurations: the committed one, and a proposed one if there is any. */

@@ -3,10 +3,10 @@
  * broken connection can lose notifications, and a new one can repeat the last.
  */
 import { inspect } from 'node:util';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import type { Candidate } from '#15-fast-leader-election/election-round.js';
-import { formatCandidate, formatShortVote, formatVote } from '#15-fast-leader-election/vote-format.js';
+import { formatCandidate, formatShortVote, formatVote } from '#15-fast-leader-election/reporting/vote-format.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import type { SearchSpec } from '../runner/checks/search.js';
 import { reach } from '../runner/checks/situations.js';

@@ -1,8 +1,8 @@
 /** One server in the search of lab 15: the learner's code, called as `FastLeaderElection` calls it. */
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import { type Candidate, ElectionRound, type Elector, shouldReply } from '#15-fast-leader-election/election-round.js';
-import { formatVote } from '#15-fast-leader-election/vote-format.js';
+import { formatVote } from '#15-fast-leader-election/reporting/vote-format.js';
 import { fingerprintOf } from '../runner/checks/search.js';
 import { isVoter } from './grade-quorums.js';
 

@@ -1,5 +1,5 @@
 /** The situations that the differential test of lab 15 must reach, and the code that recognizes them. */
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
 import type { Candidate } from '#15-fast-leader-election/election-round.js';
 import { reach } from '../runner/checks/situations.js';

@@ -1,9 +1,9 @@
 /** Generates the steps of lab 15's differential test, and builds the votes that they describe. */
 import { zxid } from '#06-network-protocol/ids.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { Candidate } from '#15-fast-leader-election/election-round.js';
-import { formatVote } from '#15-fast-leader-election/vote-format.js';
+import { formatVote } from '#15-fast-leader-election/reporting/vote-format.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { oneOf } from '../runner/checks/comparison.js';
 import { withDisplayName } from '../runner/report/format-value.js';

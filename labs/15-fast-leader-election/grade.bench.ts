@@ -1,5 +1,5 @@
 /** Measures how the cost of processing votes scales, using unrealistically large ensembles. */
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { ElectionRound } from '#15-fast-leader-election/election-round.js';
 import { slope } from '../runner/checks/bench-checks.js';
 import { candidate, ensemble, voteFor } from './grade-elections.js';

@@ -1,6 +1,6 @@
 /** The checks of lab 15, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import { ElectionRound, shouldReply, totalOrderPredicate } from '#15-fast-leader-election/election-round.js';
 import { createElectionPlan, createFaultFreePlan } from '#simulator/cluster/election/election-plan.js';

@@ -6,10 +6,10 @@ import { Buffer } from 'node:buffer';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { decodeTransaction } from '#06-network-protocol/txn.js';
 import { sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
-import type { QuorumChannel } from '#29-zab/quorum-channel.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
-import { encodeRawPacket } from '#testing/fixtures/raw-packets.js';
+import { encodeRawPacket } from '#tests/fixtures/raw-packets.js';
 import { at, EPOCH, txn } from './grade-servers.js';
 
 const TYPES = Object.fromEntries(Object.entries(PacketType).map(([name, type]) => [name.toUpperCase(), type]));

@@ -1,6 +1,6 @@
 /** A learner finishes its synchronization after a broken connection, and although the leader never goes quiet. */
 import { syncFollower, syncWithLeader } from '#16-leader-follower-sync/synchronization.js';
-import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
+import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';

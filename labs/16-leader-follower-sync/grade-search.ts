@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import { DiskError } from '#00-introduction/world.js';
 import { syncWithLeader } from '#16-leader-follower-sync/synchronization.js';
-import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
+import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { DiskEvent } from '#simulator/world/simulation-event.js';

@@ -4,9 +4,9 @@ import { sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, encodeTransaction } from '#06-network-protocol/txn.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { Epochs } from '#29-zab/epochs.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
-import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
 import type { Database } from '#32-storage/database.js';
@@ -15,8 +15,8 @@ import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { connectChannelPair } from '#testing/fixtures/channel-pair.js';
-import { OPEN_ACL } from '#testing/fixtures/sample-log.js';
+import { connectChannelPair } from '#tests/fixtures/channel-pair.js';
+import { OPEN_ACL } from '#tests/fixtures/sample-log.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
 /** Parses a zxid such as `2.3`, the third transaction of epoch 2. */

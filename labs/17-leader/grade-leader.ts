@@ -2,10 +2,10 @@
 import { Buffer } from 'node:buffer';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { ProposalSink, Proposals } from '#17-leader/proposals.js';
 import { Membership } from '#25-production-ensemble/membership.js';
-import { peekRecord } from '#29-zab/packet-codec.js';
+import { peekRecord } from '#29-zab/channel/packet-codec.js';
 import { packetName } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';

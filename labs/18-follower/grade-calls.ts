@@ -2,7 +2,7 @@
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { exists } from '#12-request-processors/operations/reads.js';
-import { newRequest } from '#testing/fixtures/processor-fixtures.js';
+import { newRequest } from '#tests/fixtures/processor-fixtures.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';

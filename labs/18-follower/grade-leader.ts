@@ -6,7 +6,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { type SessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
-import { decodePacket } from '#29-zab/packet-codec.js';
+import { decodePacket } from '#29-zab/channel/packet-codec.js';
 import { PacketType, type RequestPacket, type RevalidatePacket } from '#29-zab/quorum-packets.js';
 import { Fifo } from '#runtime/fifo.js';
 

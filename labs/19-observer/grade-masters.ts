@@ -2,7 +2,7 @@
 
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { MasterAddress } from '#18-follower/leader-connector.js';
 import { Membership } from '#25-production-ensemble/membership.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';

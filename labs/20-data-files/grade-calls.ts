@@ -1,9 +1,9 @@
 /** The randomized comparison of lab 20: generates corrupt logs and calls on them, to compare with the reference. */
 import { Buffer } from 'node:buffer';
 import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
-import { TxnLogError } from '#20-data-files/txn-log-error.js';
+import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { ENTRY_OVERHEAD_BYTES, FILE_HEADER_BYTES, type NoEntryReason } from '#20-data-files/txn-log-format.js';
-import { withShortReads } from '#testing/fixtures/sample-log.js';
+import { withShortReads } from '#tests/fixtures/sample-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';

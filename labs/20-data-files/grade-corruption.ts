@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { FILE_HEADER_BYTES } from '#20-data-files/txn-log-format.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
-import type { SampleLog } from '#testing/fixtures/sample-log.js';
+import type { SampleLog } from '#tests/fixtures/sample-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { oneOf } from '../runner/checks/comparison.js';
 import { logOf, overwritten, withUnknownType } from './grade-logs.js';

@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { type ByteSource, ByteWindow, bufferSource } from '#20-data-files/io/byte-source.js';
 import { END_OF_ENTRY, ENTRY_PREFIX_BYTES, MIN_BODY_BYTES } from '#20-data-files/txn-log-format.js';
-import { createNode, type SampleLog, sampleLog } from '#testing/fixtures/sample-log.js';
+import { createNode, type SampleLog, sampleLog } from '#tests/fixtures/sample-log.js';
 
 /**
  * Builds a log of `entries` transactions with `dataBytes` of data each, followed by `paddingBytes` zeros.

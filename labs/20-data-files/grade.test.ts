@@ -1,7 +1,7 @@
 /** The checks of lab 20, in the order of the chapter. Each unit check depends only on the gaps up to its own. */
 import type { Disk } from '#00-introduction/world.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
-import { TxnLogError } from '#20-data-files/txn-log-error.js';
+import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { classifyLogEnd, findEntryEnd, readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';

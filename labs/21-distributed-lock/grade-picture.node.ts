@@ -3,16 +3,16 @@
  * kazoo and Apache's server if they are installed, and Zoowalk's client and server otherwise.
  */
 import { setTimeout } from 'node:timers/promises';
-import { connect } from '#10-client-cnxn/connect.js';
+import { connect } from '#10-client-cnxn/api/connect.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { isPing, Transcript } from '#simulator/cluster/server/transcript.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
-import { startApacheServer } from '#testing/peers/apache-server.node.js';
-import { spawnKazoo } from '#testing/peers/kazoo.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { startApacheServer } from '#tests/peers/apache-server.node.js';
+import { spawnKazoo } from '#tests/peers/kazoo.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import { LiveDiagram } from '../runner/live/live-diagram.node.js';
 import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
 

@@ -4,8 +4,8 @@
  */
 
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { LockWorkload } from '#21-distributed-lock/simulation/lock-workload.js';
 import { isPing } from '#simulator/cluster/server/transcript.js';
+import { LockWorkload } from '#simulator/workloads/lock-workload.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { reach } from '../runner/checks/situations.js';
 

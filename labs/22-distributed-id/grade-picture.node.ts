@@ -2,13 +2,13 @@
  * The final demo of lab 22: three workers generate IDs with the learner's file. It uses Apache's server if that is
  * installed, and Zoowalk's otherwise.
  */
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { parseSnowflake } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
-import { startApacheServer } from '#testing/peers/apache-server.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { startZoowalkProcess } from '#testing/processes/zoowalk-process.node.js';
+import { startApacheServer } from '#tests/peers/apache-server.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const WORKERS = ['w1', 'w2', 'w3'];
 const IDS = 100_000;

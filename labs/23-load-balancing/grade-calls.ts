@@ -2,7 +2,7 @@
  * The differential check of lab 23: list updates, calls with every kind of result, and elapsed time, in random order.
  */
 import type { PoolMember } from '#23-load-balancing/instance-pool.js';
-import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
+import type { ServiceInstance } from '#23-load-balancing/registry/service-instance.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';

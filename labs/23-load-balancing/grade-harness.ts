@@ -1,6 +1,6 @@
 /** A test harness for the learner's `InstancePool`, with calls that end only when the check says so. */
 import type { InstancePool, PoolMember } from '#23-load-balancing/instance-pool.js';
-import type { ServiceInstance } from '#23-load-balancing/service-instance.js';
+import type { ServiceInstance } from '#23-load-balancing/registry/service-instance.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 
 export type PoolModule = typeof import('#23-load-balancing/instance-pool.js');

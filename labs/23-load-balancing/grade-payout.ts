@@ -2,7 +2,7 @@
 import type { Balancer } from '#23-load-balancing/balancer.js';
 import { NoInstanceError } from '#23-load-balancing/instance-pool.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
-import { runWorkload, type Shop, Worker } from '#23-load-balancing/simulation/request-workload.js';
+import { runWorkload, type Shop, Worker } from '#simulator/workloads/request-workload.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 const WORKERS = ['w1', 'w2', 'w3', 'w4'];

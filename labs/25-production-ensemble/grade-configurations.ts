@@ -1,9 +1,9 @@
 /** Servers and configurations for the checks. In reports, `v5 {1 2 3}` is version 5 with the voters 1, 2 and 3. */
 import { QuorumHierarchical } from '#14-leader-election/quorum-hierarchical.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
-import type { QuorumServer, ServerAddress } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import type { QuorumServer, ServerAddress } from '#14-leader-election/servers/quorum-server.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 
 export const sid = (id: number): ServerId => serverId(BigInt(id));
 export const ids = (...numbers: readonly number[]): Set<ServerId> => new Set(numbers.map(sid));

@@ -3,7 +3,7 @@ import { DiskError } from '#00-introduction/world.js';
 import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { ConfigurationStore, Membership } from '#25-production-ensemble/membership.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { describe, formatZxid, ids, nameOf, sid } from './grade-configurations.js';

@@ -1,5 +1,5 @@
 /** The steps of the differential test that call `applyMembershipChange`. */
-import type { QuorumServer } from '#14-leader-election/quorum-server.js';
+import type { QuorumServer } from '#14-leader-election/servers/quorum-server.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { oneOf } from '../runner/checks/comparison.js';

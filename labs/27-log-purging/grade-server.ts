@@ -1,6 +1,6 @@
 /** The simulated server of lab 27, and a client that writes to it. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import { findGap } from '#27-log-purging/simulation/log-gap-check.js';
+import { findGap } from '#simulator/checkers/log-gap-check.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
 export const DIRECTORIES = { snapshotDirectory: '/data/version-2', logDirectory: '/data/version-2' };

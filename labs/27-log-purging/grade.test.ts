@@ -1,7 +1,7 @@
 /** The checks of lab 27, in the order of the chapter. Each unit check depends only on the gaps up to its own. */
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { classifyLogs, classifySnapshots, findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
-import { corruptSnapshot } from '#27-log-purging/simulation/log-gap-check.js';
+import { corruptSnapshot } from '#simulator/checkers/log-gap-check.js';
 import { budget, compared, simulated, unit } from '../runner/checks/checks.js';
 import { registerAutopurgeChecks } from './grade-autopurge.js';
 import { PURGE_COMPARISON } from './grade-calls.js';

@@ -3,7 +3,7 @@
  * `MonitoredParticipant` asserts the contract after every step, so a unit check on it only has to supply the inputs.
  */
 
-import { CommitFaultRun } from '#28-two-and-three-phase-commit/simulation/commit-fault-run.js';
+import { CommitFaultRun } from '#simulator/cluster/protocols/commit-fault-run.js';
 import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { PARTICIPANT_COMPARISON } from './grade-calls.js';
 import { commitTransactions } from './grade-cluster.js';

@@ -1,9 +1,9 @@
 /** Random sequences of discovery calls, on a leader and on a learner, under every kind of quorum. */
 import { DiskError } from '#00-introduction/world.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { NewEpoch, StateSummary } from '#29-zab/new-epoch.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
 import { EPOCH_ALREADY_ACCEPTED, NO_PACKET_ZXID } from '#29-zab/quorum-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';

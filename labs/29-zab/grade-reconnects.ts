@@ -1,6 +1,7 @@
 /** Discovery among five voters, while the learners' connections keep failing at every step. */
+
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { NewEpoch } from '#29-zab/new-epoch.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
 import { EPOCH_ALREADY_ACCEPTED } from '#29-zab/quorum-packets.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { oneOf } from '../runner/checks/comparison.js';

@@ -5,9 +5,9 @@
 import { DiskError } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { epochOf } from '#29-zab/epochs.js';
 import { acceptEpoch, NewEpoch, type StateSummary } from '#29-zab/new-epoch.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
 import { EPOCH_ALREADY_ACCEPTED } from '#29-zab/quorum-packets.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import {

@@ -3,7 +3,7 @@
  * `MonitoredServer` asserts the contract after every step, so a unit check on it only has to supply the inputs.
  */
 
-import { PaxosFaultRun } from '#30-zab-and-paxos/simulation/paxos-fault-run.js';
+import { PaxosFaultRun } from '#simulator/cluster/protocols/paxos-fault-run.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { EVEN_RUNS, evenVotersOf } from '../runner/checks/even-ensembles.js';

@@ -5,10 +5,10 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { INCOMPLETE_SNAPSHOT_PHRASE, MISMATCH_PHRASE } from '#01-data-model/digest/digest-verifier.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
-import type { RecoverySettings } from '#32-storage/data-files.js';
+import type { RecoverySettings } from '#32-storage/database/data-files.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { DryRunDisk } from '#runtime/dry-run-disk.js';
-import { DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
+import { DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#tests/fixtures/data-dir-fixture.js';
 import { formatData, SETTINGS, txn } from './grade-files.js';
 
 type Recover = typeof import('#32-storage/recovery.js').recover;

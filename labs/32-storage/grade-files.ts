@@ -13,7 +13,7 @@ import {
   sortLogNames,
   sortSnapshotNames,
 } from '#20-data-files/file-names.js';
-import type { LoadedSnapshot, RecoverySettings } from '#32-storage/data-files.js';
+import type { LoadedSnapshot, RecoverySettings } from '#32-storage/database/data-files.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import type { Attempt } from '../runner/checks/attempt.js';

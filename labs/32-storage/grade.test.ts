@@ -1,7 +1,6 @@
 /** The checks of lab 32, in the order of the text. Each unit check depends only on its own gap and earlier ones. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
-import { corruptSnapshot } from '#27-log-purging/simulation/log-gap-check.js';
 import {
   checkLogCoversSkippedSnapshots,
   checkNoGap,
@@ -11,6 +10,7 @@ import {
   replayLogs,
 } from '#32-storage/recovery.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { corruptSnapshot } from '#simulator/checkers/log-gap-check.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { budget, compared, simulated, unit } from '../runner/checks/checks.js';
 import { RECOVERY_COMPARISON, RECOVERY_SITUATIONS } from './grade-calls.js';

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Zab } from '#33-outlook/capstone/zab-api.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { shrink } from '#testing/differential/shrink.js';
+import { shrink } from '#tests/differential/shrink.js';
 import { type Attempt, SilentAttempt } from '../runner/checks/attempt.js';
 import { oneOf } from '../runner/checks/comparison.js';
 import { host } from '../runner/checks/host.js';

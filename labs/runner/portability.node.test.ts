@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { HANG_TIMEOUT_MS, type RunResult, runProgram } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 import type { GradeResult } from './grading/result.js';
 import { copyWorkspace, findLab, loadLabs, readText } from './project.node.js';
 

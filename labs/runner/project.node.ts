@@ -111,7 +111,7 @@ async function loadLab(root: string, folder: string): Promise<Lab> {
 }
 
 /** Everything that a copy needs to run a lab. */
-const COPIED_PATHS = ['chapters', 'labs', 'package.json', 'tsconfig.json'] as const;
+const COPIED_PATHS = ['chapters', 'simulator', 'tests', 'labs', 'package.json', 'tsconfig.json'] as const;
 const LINKED_PATHS = ['node_modules', '.peers'] as const;
 
 /** The directory in labs/ that stores the learner's progress. */

@@ -1,14 +1,17 @@
 /** `npm run apache-links`: checks the chapters' links to Apache's source against checkouts, and can write them. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { Command } from 'commander';
 import { APACHE_LINKS_FILE, allHandlers } from '#simulator/player/handlers/handler-table.js';
-import { chapterPages } from '#testing/harness/chapter-text.node.js';
-import { chaptersDirectory } from '#testing/harness/facts.node.js';
+import { chapterPages } from '#tests/harness/chapter-text.node.js';
+import { chaptersDirectory } from '#tests/harness/facts.node.js';
 import { checkPage } from './check-page.js';
 import { Checkout, CheckoutError } from './checkout.node.js';
 import { withDefinitions } from './page-links.js';
 import { PROJECTS } from './projects.js';
+
+/** Relative to chapters/, like the other pages. */
+const STEP_LINKS_PAGE = `../${APACHE_LINKS_FILE}`;
 
 interface Options {
   readonly write: boolean;
@@ -36,7 +39,7 @@ function run(directories: readonly string[], { write, chapter }: Options): void 
     const fixable = write
       ? []
       : outdated.map((link) => `the link to ${link} is missing, wrong or unused; run with --write`);
-    for (const problem of [...errors, ...fixable]) console.error(`chapters/${name}: ${problem}`);
+    for (const problem of [...errors, ...fixable]) console.error(`${posix.join('chapters', name)}: ${problem}`);
     counts.links += urls.size - unchecked.length;
     counts.unchecked += unchecked.length;
     counts.problems += errors.length + fixable.length;
@@ -48,7 +51,7 @@ function run(directories: readonly string[], { write, chapter }: Options): void 
 
 /** The names for the simulations' steps are in a table of code, and their file holds only the definitions. */
 function externalReferences(name: string): string {
-  if (name !== APACHE_LINKS_FILE) return '';
+  if (name !== STEP_LINKS_PAGE) return '';
   return allHandlers.map(({ apache }) => (apache === null ? '' : `[\`${apache}\`]\n`)).join('');
 }
 
@@ -68,6 +71,6 @@ function selectPages(numbers: readonly string[] | undefined): string[] {
       (number) =>
         pages.find((page) => page.startsWith(`${number.padStart(2, '0')}-`)) ??
         program.error(`There is no chapter ${number}. Give a number from 00 to ${pages.length - 1}.`),
-    ) ?? [...pages, APACHE_LINKS_FILE]
+    ) ?? [...pages, STEP_LINKS_PAGE]
   );
 }

@@ -1,8 +1,8 @@
 /** `npm run setup:peers`: installs the third-party programs that the tests, demos and benchmarks run against. */
 import { Command } from 'commander';
-import { APPLICATIONS, isPomResolved } from '#testing/peers/jars.node.js';
-import { isMavenInstalled, resolveJavaPeers } from '#testing/peers/maven.node.js';
-import { missingPeers, type Peer, peers } from '#testing/peers/peers.node.js';
+import { APPLICATIONS, isPomResolved } from '#tests/peers/jars.node.js';
+import { isMavenInstalled, resolveJavaPeers } from '#tests/peers/maven.node.js';
+import { missingPeers, type Peer, peers } from '#tests/peers/peers.node.js';
 import { debianVersion, installDebianPackages } from './debian.node.js';
 
 const { all: includesApplications } = new Command('npm run setup:peers --')

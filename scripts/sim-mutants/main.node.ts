@@ -25,7 +25,7 @@ const STORAGE_FILES = [
   '12-request-processors/operations/session.ts',
   '12-request-processors/prep-request-processor.ts',
   '12-request-processors/primary-chain.ts',
-  '12-request-processors/request-throttler.ts',
+  '12-request-processors/throttling/request-throttler.ts',
   '12-request-processors/sessions/expired-sessions.ts',
   '12-request-processors/sessions/local-sessions.ts',
   '12-request-processors/sync-request-processor.ts',

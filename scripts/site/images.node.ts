@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { chromium } from 'playwright-core';
-import { assertInstalled, chromiumBinary, peers } from '#testing/peers/peers.node.js';
+import { assertInstalled, chromiumBinary, peers } from '#tests/peers/peers.node.js';
 
 interface Images {
   readonly css: string;

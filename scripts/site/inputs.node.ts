@@ -6,7 +6,7 @@ import { globSync } from 'tinyglobby';
 
 /** Everything that a page shows or runs. A learner's own files are not among them, so doing a lab causes no build. */
 const INPUTS = [
-  '{bench,chapters,deploy,scripts,site,solutions,traces}/**',
+  '{bench,chapters,deploy,scripts,simulator,site,solutions,tests,traces}/**',
   'labs/{README.md,runner/**}',
   'labs/[0-9][0-9]-*/{README.md,lab.ts,grade*,starter/**}',
   '{[A-Z]*.md,LICENSE,NOTICE,biome.json,package.json,package-lock.json,tsconfig.json}',

@@ -26,7 +26,7 @@ export async function apiMarkdown(program: ts.Program): Promise<Map<string, stri
 
 async function runTypeDoc(options: string, program: ts.Program, paths: readonly string[], out: string): Promise<void> {
   const { Application, TypeDocReader } = await import('typedoc');
-  const sourceLinkTemplate = `${sourceUrl('chapters/{path}')}#L{line}`;
+  const sourceLinkTemplate = `${sourceUrl('{path}')}#L{line}`;
   const app = await Application.bootstrapWithPlugins(
     { options: join(project, 'site', options), out, cleanOutputDir: false, logLevel: 'Warn', sourceLinkTemplate },
     [new TypeDocReader()],

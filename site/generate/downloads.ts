@@ -1,7 +1,7 @@
 /** Writes the data that the book's pages download when the reader needs it: traces, listings, and what the labs' editors run. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { allHandlers } from '../../chapters/simulator/player/handlers/handler-table';
+import { allHandlers } from '../../simulator/player/handlers/handler-table';
 import { allPages, chapters, project } from '../book';
 import { deferredFileOf, renderDiagramsIn } from '../plugins/diagrams/deferred';
 import { bundleCompiler } from './lab-compiler';

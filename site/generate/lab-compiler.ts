@@ -1,10 +1,11 @@
 /** Builds the download with which a browser checks the types of a lab file, and migrates it (src/lab/compiler). */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'rolldown';
+import { globSync } from 'tinyglobby';
 import type TS from 'typescript';
-import { isChapterSource, isImporter, TypeRules } from '../../labs/runner/grading/type-rules';
+import { isImporter, PROJECT_SOURCES, TypeRules } from '../../labs/runner/grading/type-rules';
 import { ADAPTERS } from '../../labs/runner/migration/modules';
 import { project } from '../book';
 import type { CompilerBundle, SourceFiles } from '../src/lab/compiler/protocol';
@@ -56,12 +57,12 @@ function rootFiles(): string[] {
   const { imports } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8')) as { imports: object };
   const labSpecifiers = Object.keys(imports).filter((specifier) => !specifier.includes('*'));
   const importsLab = (path: string): boolean => {
-    const text = readFileSync(join(project, 'chapters', path), 'utf8');
+    const text = readFileSync(join(project, path), 'utf8');
     return labSpecifiers.some((specifier) => isImporter(text, specifier));
   };
-  return readdirSync(join(project, 'chapters'), { recursive: true, encoding: 'utf8' })
-    .filter((path) => isChapterSource(path) && (!/^testing|\.node\.ts$/.test(path) || importsLab(path)))
-    .map((path) => join('chapters', path))
+  return globSync(PROJECT_SOURCES, { cwd: project })
+    .sort()
+    .filter((path) => !/^tests|\.node\.ts$/.test(path) || importsLab(path))
     .concat(Array.from(ADAPTERS.values()))
     .map((path) => join(project, path));
 }

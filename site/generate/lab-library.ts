@@ -2,9 +2,9 @@
  * Compiles the chapters and the labs' checks for the browser. Each source file stays a separate CommonJS module, so that
  * the student's file can replace one of them at run time, as an import condition makes it do in Node.js.
  */
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'rolldown';
+import { globSync } from 'tinyglobby';
 import { ADAPTERS, sourcePathOf } from '../../labs/runner/migration/modules';
 import { labs, project } from '../book';
 import { ENTRY_POINTS, type Modules } from '../src/lab/runtime/library';
@@ -28,6 +28,7 @@ export async function compileLibrary(): Promise<Library> {
     resolve: {
       alias: {
         '@chapters': join(project, 'chapters'),
+        '@simulator': join(project, 'simulator'),
         'node:buffer': join(site, 'node_modules/buffer/index.js'),
         'node:util': join(site, 'src/lab/runtime/node-util.ts'),
       },
@@ -66,10 +67,11 @@ export async function compileLibrary(): Promise<Library> {
 
 /** A student's file may import any of these. */
 export function importableModules(): string[] {
-  return readdirSync(join(project, 'chapters'), { recursive: true, encoding: 'utf8' })
-    .map((name) => name.replaceAll('\\', '/'))
-    .filter((path) => /^(\d\d-|runtime\/|security\/|simulator\/)/.test(path))
-    .filter((path) => path.endsWith('.ts') && !/\.(node|test|d)\.ts$/.test(path))
-    .map((path) => path.replace(/\.ts$/, ''))
+  return globSync('{chapters/{[0-9]*,runtime,security},simulator}/**/*.ts', {
+    cwd: project,
+    ignore: '**/*.{node,test,d}.ts',
+  })
+    .sort()
+    .map((path) => path.replace(/^chapters\/|\.ts$/g, ''))
     .concat(Array.from(ADAPTERS.keys()));
 }

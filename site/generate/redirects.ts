@@ -14,11 +14,23 @@ const SUCCESSORS = {
   'simulator/cluster/server/server-fault-run': 'simulator/cluster/ensemble/ensemble-fault-run',
 };
 
-export function writeRedirects(outDir: string): void {
+/** Folders that were inside chapters/: where each is now, and where it was. */
+const MOVED_FOLDERS = [
+  ['simulator/', 'chapters/simulator/'],
+  ['tests/chapters/', 'chapters/'],
+  ['tests/', 'chapters/testing/'],
+] as const;
+
+/** @param sources the files that have a source page */
+export function writeRedirects(outDir: string, sources: Iterable<string>): void {
   const exists = (page: string): boolean => existsSync(htmlFile(outDir, page));
   const redirect = (from: string, to: string | undefined): void => {
     if (to !== undefined && !exists(from)) writeFile(htmlFile(outDir, from), redirectPage(routePath(to)));
   };
+  for (const path of sources) {
+    const [now, before] = MOVED_FOLDERS.find(([folder]) => path.startsWith(folder)) ?? [];
+    if (now !== undefined) redirect(`/source/${path.replace(now, before)}/`, [`/source/${path}/`].find(exists));
+  }
   for (const [released, current] of movedModules()) {
     // Not every file has a page of each kind.
     const source = `/source/${sourcePathOf(current)}/`;

@@ -28,7 +28,9 @@ export async function writeReference(outDir: string): Promise<void> {
   ]);
   for (const [url, page] of pages) writeData(outDir, dataNameOf(url), page);
   // The development server has no built pages, and starts the viewer itself.
-  if (existsSync(htmlFile(outDir, '/api/'))) writeHtmlFiles(outDir, [...pages.keys()]);
+  if (!existsSync(htmlFile(outDir, '/api/'))) return;
+  writeHtmlFiles(outDir, [...pages.keys()]);
+  writeRedirects(outDir, paths);
 }
 
 /** TypeDoc and the links to definitions share the compiler's work. */
@@ -44,7 +46,6 @@ function writeHtmlFiles(outDir: string, urls: readonly string[]): void {
   // Docusaurus has rendered the viewer's route, which is not a page.
   rmSync(htmlFile(outDir, '/source/'), { force: true });
   for (const url of urls) writeFile(htmlFile(outDir, url), html);
-  writeRedirects(outDir);
 }
 
 /** Keeps what loads the site's styles and scripts. The viewer draws the rest, and sets the page's own tags. */

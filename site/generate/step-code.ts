@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { APACHE_LINKS_FILE, type Handler } from '../../chapters/simulator/player/handlers/handler-table';
 import { definedUrls } from '../../scripts/apache-links/page-links';
+import { APACHE_LINKS_FILE, type Handler } from '../../simulator/player/handlers/handler-table';
 import { chapterOf, chapterUrl, project } from '../book';
 import { formatAhead } from '../plugins/format-code';
 import { type SnippetAttributes, snippetAttributes } from '../plugins/remark-snippets';
@@ -20,11 +20,9 @@ export interface FunctionCode {
 /** By symbol. */
 export type StepCodeData = Readonly<Record<string, FunctionCode>>;
 
-const LINKS_PATH = `chapters/${APACHE_LINKS_FILE}`;
-
 export function extractStepCode(handlers: readonly Handler[]): StepCodeData {
   formatAhead(handlers.map(({ path }) => read(path)));
-  const apacheUrls = definedUrls(read(LINKS_PATH));
+  const apacheUrls = definedUrls(read(APACHE_LINKS_FILE));
   return Object.fromEntries(handlers.map((handler) => [handler.symbol, extractFunction(handler, apacheUrls)]));
 }
 
@@ -33,7 +31,7 @@ function extractFunction({ path, symbol, apache }: Handler, apacheUrls: Readonly
   if (chapter === null) throw new Error(`${path} is not in a chapter`);
   const apacheUrl = apache === null ? null : apacheUrls.get(apache);
   if (apacheUrl === undefined)
-    throw new Error(`${LINKS_PATH} has no link for ${apache}; run npm run apache-links with --write`);
+    throw new Error(`${APACHE_LINKS_FILE} has no link for ${apache}; run npm run apache-links with --write`);
   return {
     snippet: snippetAttributes(path, read(path), symbol),
     chapter: { href: chapterUrl(chapter.folder), label: `Chapter ${Number(chapter.number)}: ${chapter.label}` },

@@ -16,7 +16,6 @@ export interface CodeFile {
   /** The first sentence of the header comment, or empty if there is none. */
   readonly summary: string;
   readonly counterparts: readonly Counterpart[];
-  readonly isTest: boolean;
 }
 
 export interface Counterpart {
@@ -28,23 +27,22 @@ export interface Counterpart {
 
 const cache = new Map<string, readonly CodeFile[]>();
 
-/** Lists the files in a subdirectory of chapters/, sorted by name. */
+/** Lists the files in one of `codeFolders`, sorted by name, without the tests. */
 export function chapterFiles(folder: string): readonly CodeFile[] {
   const cached = cache.get(folder);
   if (cached) return cached;
-  const root = join(project, 'chapters', folder);
-  const files = readdirSync(root, { recursive: true, encoding: 'utf8' })
+  const root = folder === 'simulator' ? folder : `chapters/${folder}`;
+  const files = readdirSync(join(project, root), { recursive: true, encoding: 'utf8' })
     .map((name) => name.replaceAll('\\', '/'))
-    .filter((name) => name.endsWith('.ts') && !/(^|\/)testing\//.test(name))
+    .filter((name) => /(?<!\.test)\.ts$/.test(name))
     .sort()
-    .map((name) => readCodeFile(root, folder, name));
+    .map((name) => readCodeFile(`${root}/${name}`, name));
   cache.set(folder, files);
   return files;
 }
 
-/** The paths of all the files that the site shows code from, without the tests. */
-export const codePaths = (): string[] =>
-  codeFolders.flatMap(chapterFiles).flatMap(({ path, isTest }) => (isTest ? [] : [path]));
+/** The paths of all the files that the site shows code from. */
+export const codePaths = (): string[] => codeFolders.flatMap(chapterFiles).map(({ path }) => path);
 
 /**
  * Orders a chapter's files for a reader: the lesson at the top of the folder before the subfolders, and within each, by first
@@ -60,9 +58,8 @@ export function inReadingOrder<File extends { readonly name: string }>(files: re
   return files.toSorted((a, b) => isNested(a) - isNested(b) || rank(a) - rank(b));
 }
 
-function readCodeFile(root: string, folder: string, name: string): CodeFile {
-  const path = `chapters/${folder}/${name}`;
-  const text = readFileSync(join(root, name), 'utf8');
+function readCodeFile(path: string, name: string): CodeFile {
+  const text = readFileSync(join(project, path), 'utf8');
   const headerComment = headerCommentOf(text);
   // Parsing is slow, and most files have no tag below their header.
   const hasTaggedDeclarations = text.includes('@apache', headerComment === null ? 0 : text.indexOf('*/'));
@@ -81,7 +78,6 @@ function readCodeFile(root: string, folder: string, name: string): CodeFile {
       // TypeScript may also attach the header comment's tag to the first declaration.
       return counterparts.findIndex(({ apache }) => apache === counterpart.apache) === index;
     }),
-    isTest: name.endsWith('.test.ts'),
   };
 }
 

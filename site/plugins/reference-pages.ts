@@ -3,8 +3,8 @@
  * It also adds the routes of the viewer for source and API pages.
  */
 import type { Plugin } from '@docusaurus/types';
-import { readFacts } from '../../chapters/testing/harness/facts.node';
 import { routePath } from '../../scripts/site/address.node';
+import { readFacts } from '../../tests/harness/facts.node';
 import { chapterOf, chapters, chapterUrl, codeFolders } from '../book';
 import { glossary, termId } from '../glossary';
 import { repositoryUrl, sourceUrl } from '../repository';
@@ -83,17 +83,15 @@ function contents(): ContentsData {
 function counterpartRows(): CounterpartRow[] {
   return codeFolders
     .flatMap((folder) =>
-      chapterFiles(folder)
-        .filter(({ isTest }) => !isTest)
-        .flatMap(({ path, name, counterparts }) =>
-          counterparts.map(({ symbol, apache }) => ({
-            apache,
-            ours: symbol ?? name,
-            href: sourceUrl(path),
-            folder,
-            chapterHref: chapterOf(path) === null ? null : chapterUrl(folder),
-          })),
-        ),
+      chapterFiles(folder).flatMap(({ path, name, counterparts }) =>
+        counterparts.map(({ symbol, apache }) => ({
+          apache,
+          ours: symbol ?? name,
+          href: sourceUrl(path),
+          folder,
+          chapterHref: chapterOf(path) === null ? null : chapterUrl(folder),
+        })),
+      ),
     )
     .sort((a, b) => (a.apache < b.apache ? -1 : a.apache > b.apache ? 1 : 0));
 }

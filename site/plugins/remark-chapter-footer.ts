@@ -1,7 +1,7 @@
 /** Generates each chapter's footer: its files, their Apache ZooKeeper counterparts, and links to its facts and labs. */
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
-import { readFacts } from '../../chapters/testing/harness/facts.node';
+import { readFacts } from '../../tests/harness/facts.node';
 import { apiUrl, chapterOf, chapterUrl, labs, labUrl, projectPath } from '../book';
 import { sourceUrl } from '../repository';
 import { chapterFiles, inReadingOrder } from './code-map';
@@ -16,7 +16,6 @@ export interface ChapterFooterData {
     readonly summary: string;
     readonly apache: readonly string[];
   }[];
-  readonly testCount: number;
   readonly facts: { readonly href: string; readonly rows: number } | null;
   readonly labs: readonly { readonly href: string; readonly number: string }[];
 }
@@ -29,16 +28,13 @@ export default function remarkChapterFooter() {
     const files = inReadingOrder(chapterFiles(chapter.folder), String(page.value));
     const rows = [...readFacts().values()].filter((fact) => fact.chapter === chapter.folder).length;
     const data: ChapterFooterData = {
-      files: files
-        .filter(({ isTest }) => !isTest)
-        .map(({ name, path: file, summary, counterparts }) => ({
-          name,
-          href: sourceUrl(file),
-          api: apiUrl(file),
-          summary,
-          apache: counterparts.map(({ apache }) => apache),
-        })),
-      testCount: files.filter(({ isTest }) => isTest).length,
+      files: files.map(({ name, path: file, summary, counterparts }) => ({
+        name,
+        href: sourceUrl(file),
+        api: apiUrl(file),
+        summary,
+        apache: counterparts.map(({ apache }) => apache),
+      })),
       facts: chapter.facts === null ? null : { href: `${chapterUrl(chapter.folder)}/facts`, rows },
       labs: labs
         .filter(({ number }) => number === chapter.number)

@@ -5,7 +5,7 @@
 import type { Root, TableRow } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
-import { type Fact, readFacts } from '../../chapters/testing/harness/facts.node';
+import { type Fact, readFacts } from '../../tests/harness/facts.node';
 import { chapterUrl, projectPath } from '../book';
 import { atLocation } from './citation';
 import { element } from './element';

@@ -9,13 +9,13 @@ import { memberNames, parseSource } from './source-symbols';
 
 /** The scenario registries: standalone server, election, ensemble and small protocols. */
 const REGISTRIES = {
-  server: { path: 'chapters/simulator/player/server-scenarios.ts', symbol: 'scenarios' },
+  server: { path: 'simulator/player/server-scenarios.ts', symbol: 'scenarios' },
   election: {
-    path: 'chapters/simulator/player/election-scenarios.ts',
+    path: 'simulator/player/election-scenarios.ts',
     symbol: 'electionScenarios',
   },
-  ensemble: { path: 'chapters/simulator/player/ensemble-scenarios.ts', symbol: 'ensembleScenarios' },
-  parties: { path: 'chapters/simulator/player/protocol-scenarios.ts', symbol: 'protocolScenarios' },
+  ensemble: { path: 'simulator/player/ensemble-scenarios.ts', symbol: 'ensembleScenarios' },
+  parties: { path: 'simulator/player/protocol-scenarios.ts', symbol: 'protocolScenarios' },
 };
 
 /** The attributes of `<Simulation>` that select a registry other than the standalone server's. */
@@ -27,7 +27,7 @@ export function scenarioFlagOf(scenario: string): ScenarioFlag | null {
   if (scenarioNames('server').includes(scenario)) return null;
   const flag = FLAGS.find((kind) => scenarioNames(kind).includes(scenario));
   if (flag === undefined)
-    throw new Error(`unknown scenario ${scenario}; the scenarios are listed in chapters/simulator/player/`);
+    throw new Error(`unknown scenario ${scenario}; the scenarios are listed in simulator/player/`);
   return flag;
 }
 

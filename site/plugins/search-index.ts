@@ -9,7 +9,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LoadedContent, LoadedVersion } from '@docusaurus/plugin-content-docs';
 import type { Plugin } from '@docusaurus/types';
-import { readFacts } from '../../chapters/testing/harness/facts.node';
+import { readFacts } from '../../tests/harness/facts.node';
 import { chapterUrl, project, projectPath } from '../book';
 import { glossary, termId } from '../glossary';
 import { type IndexedPage, SEARCH_INDEX_FILE, type Section } from '../src/search/index-format';

@@ -2,11 +2,12 @@
  * Counts the facts that have a test, from the tests' source code, so that the site builds without a test run. It does not
  * show that the tests pass: `npm run facts` counts the facts that passing tests proved.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
 import ts from 'typescript';
-import { readExcludedFacts, readFacts } from '../../chapters/testing/harness/facts.node';
-import { coverageByChapter } from '../../chapters/testing/harness/facts-coverage';
+import { readExcludedFacts, readFacts } from '../../tests/harness/facts.node';
+import { coverageByChapter } from '../../tests/harness/facts-coverage';
 import { chapters, chapterUrl, project } from '../book';
 import { parseSource } from './source-symbols';
 
@@ -24,7 +25,7 @@ export function testedFactsByChapter(): TestedFacts[] {
   const facts = readFacts();
   const ids = [...facts.keys()];
   const citations = testFiles().flatMap((file) =>
-    citedFacts(readFileSync(join(project, 'chapters', file), 'utf8'), ids).map((id) => ({
+    citedFacts(readFileSync(join(project, file), 'utf8'), ids).map((id) => ({
       id,
       server: null,
       file,
@@ -69,6 +70,4 @@ export function citedFacts(text: string, ids: readonly string[]): string[] {
 
 /** The harness's own tests call `proves` with arbitrary IDs. */
 const testFiles = (): string[] =>
-  readdirSync(join(project, 'chapters'), { recursive: true, encoding: 'utf8' })
-    .map((name) => name.replaceAll('\\', '/'))
-    .filter((name) => name.endsWith('.test.ts') && !name.startsWith('testing/harness/'));
+  globSync('{chapters,simulator,tests}/**/*.test.ts', { cwd: project, ignore: 'tests/harness/**' });

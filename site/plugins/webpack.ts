@@ -1,6 +1,7 @@
 /**
- * Bundler settings: components import the chapters' code as `@chapters/…`, search uses our ranking and highlighting, and
- * pages download less. The bundler is Rspack, which Docusaurus configures through its webpack interface.
+ * Bundler settings: components import the project's code as `@chapters/…` and `@simulator/…`, search uses our ranking
+ * and highlighting, and pages download less. The bundler is Rspack, which Docusaurus configures through its webpack
+ * interface.
  */
 import { join } from 'node:path';
 import type { LoadContext, Plugin } from '@docusaurus/types';
@@ -40,7 +41,7 @@ export default function webpack({ siteDir }: LoadContext): Plugin {
         // Scope hoisting is slow, and each page is a single module anyway.
         optimization: { concatenateModules: false },
         resolve: {
-          alias: { '@chapters': join(project, 'chapters') },
+          alias: { '@chapters': join(project, 'chapters'), '@simulator': join(project, 'simulator') },
           // Chapters import each other as `#06-network-protocol/ids.js`, which is a .ts file.
           extensionAlias: { '.js': ['.js', '.ts'] },
           // Resolve the chapters' dependencies from the site too, because the project's own may not be installed.

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { formatValue } from '../../bench/saved/format.js';
 import { type Measurement, measurementsOf } from '../../bench/saved/measurements.js';
 import { readPageRun } from '../../bench/saved/store.node.js';
-import { readFacts } from '../../chapters/testing/harness/facts.node.js';
+import { readFacts } from '../../tests/harness/facts.node.js';
 import { accessibilityProblems, describeSite, NARROW } from './browser.js';
 
 const current = measurementsOf(readPageRun(join(import.meta.dirname, '../..')));

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BrowserContext, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../chapters/testing/peers/peers.node.js';
 import { type StaticServer, serveDirectory } from '../../scripts/site/static-server.node.js';
 import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
+import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../tests/peers/peers.node.js';
 
 const axeFile = fileURLToPath(new URL('../node_modules/axe-core/axe.min.js', import.meta.url));
 

@@ -1,12 +1,12 @@
 /** Tests the code that a lab's worker runs, without a browser: it must agree with `npm run lab` on every lab. */
 import { describe, expect, test } from 'vitest';
-import { isExhaustive } from '../../chapters/testing/harness/test-seed.node.js';
 import { firstFailure } from '../../labs/runner/grading/result.js';
 import { unpackRecording } from '../../labs/runner/player/recording.js';
 import { findLab, type Lab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
 import type { CheckSelection } from '../../labs/runner/sandbox/protocol.js';
 import { RunCollector } from '../../labs/runner/sandbox/run-collector.js';
 import { readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
+import { isExhaustive } from '../../tests/harness/test-seed.node.js';
 import { compileLibrary } from '../generate/lab-library.js';
 import { type LabData, labData } from '../plugins/lab-editor.js';
 import { LabRuntime } from '../src/lab/runtime/lab-runtime.js';

@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { steadyWrites } from '../../chapters/00-introduction/scenarios/steady-writes.js';
-import { ensembleSubject } from '../../chapters/testing/harness/ensemble-stories.js';
 import { siteUrl } from '../../scripts/site/address.node.js';
 import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
+import { steadyWrites } from '../../simulator/scenarios/00-introduction/steady-writes.js';
+import { ensembleSubject } from '../../tests/harness/ensemble-stories.js';
 import { FIRST_STEP, SCENARIO, SEED } from '../src/landing/first-step.js';
 import { stories, storyUrl } from '../stories.js';
 import { describeSite } from './browser.js';

@@ -1,8 +1,8 @@
 /** Tests every kind of page for accessibility and layout, on wide and narrow screens and in light and dark mode. */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { isExhaustive } from '../../chapters/testing/harness/test-seed.node.js';
 import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
+import { isExhaustive } from '../../tests/harness/test-seed.node.js';
 import { readData } from '../generate/output.js';
 import { repositoryUrl } from '../repository.js';
 import { type ApiPage, dataNameOf } from '../src/reference/viewer/page-format.js';

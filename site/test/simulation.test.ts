@@ -1,12 +1,12 @@
 /** Tests that the in-browser simulations match the runs in Node, and that the controls of their packets work. */
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { leaderCrash } from '../../chapters/29-zab/scenarios/leader-crash.js';
-import { ElectionRun } from '../../chapters/simulator/player/election-run.js';
-import { electionScenarios } from '../../chapters/simulator/player/election-scenarios.js';
-import { EnsembleRun } from '../../chapters/simulator/player/ensemble-run.js';
-import { ScenarioRun } from '../../chapters/simulator/player/scenario-run.js';
-import { scenarios } from '../../chapters/simulator/player/server-scenarios.js';
+import { ElectionRun } from '../../simulator/player/election-run.js';
+import { electionScenarios } from '../../simulator/player/election-scenarios.js';
+import { EnsembleRun } from '../../simulator/player/ensemble-run.js';
+import { ScenarioRun } from '../../simulator/player/scenario-run.js';
+import { scenarios } from '../../simulator/player/server-scenarios.js';
+import { leaderCrash } from '../../simulator/scenarios/29-zab/leader-crash.js';
 import { describeSite, findSimulation, NARROW } from './browser.js';
 
 const DATA_MODEL = '/chapters/01-data-model';

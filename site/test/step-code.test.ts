@@ -1,11 +1,11 @@
 /** Tests the code that a simulation shows for the selected step, and the plugin that extracts it. */
 import type { Locator } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { threeServers } from '../../chapters/08-cluster-startup/scenarios/three-servers.js';
-import { captionStep } from '../../chapters/simulator/player/captions/captions.js';
-import { EnsembleRun } from '../../chapters/simulator/player/ensemble-run.js';
-import { allHandlers, type Handler } from '../../chapters/simulator/player/handlers/handler-table.js';
-import { writeRunLink } from '../../chapters/simulator/player/run-link.js';
+import { captionStep } from '../../simulator/player/captions/captions.js';
+import { EnsembleRun } from '../../simulator/player/ensemble-run.js';
+import { allHandlers, type Handler } from '../../simulator/player/handlers/handler-table.js';
+import { writeRunLink } from '../../simulator/player/run-link.js';
+import { threeServers } from '../../simulator/scenarios/08-cluster-startup/three-servers.js';
 import { extractStepCode } from '../generate/step-code';
 import { HIDE_ANSWERS_KEY } from '../src/hide-answers';
 import { accessibilityProblems, describeSite, findSimulation, NARROW } from './browser.js';

@@ -1,6 +1,6 @@
 /** Tests that the picture of a story keeps its cards, links and labels apart. */
 import { describe, expect, test } from 'vitest';
-import type { Arrow, Card, Link, StoryStep } from '../../chapters/simulator/player/story/story.js';
+import type { Arrow, Card, Link, StoryStep } from '../../simulator/player/story/story.js';
 import {
   type Box,
   countHidden,

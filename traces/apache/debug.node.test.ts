@@ -3,10 +3,10 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { describeWithPeers } from '#testing/harness/describe-servers.js';
-import { findJdkTool } from '#testing/peers/jdk.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { spawnInteractive } from '#testing/processes/interactive-process.node.js';
+import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { findJdkTool } from '#tests/peers/jdk.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { spawnInteractive } from '#tests/processes/interactive-process.node.js';
 
 const MAIN = fileURLToPath(new URL('../main.node.ts', import.meta.url));
 const STARTUP_TIMEOUT_MS = 240_000;

@@ -1,9 +1,9 @@
 /** Starts unmodified Apache servers and shells, each with a debugger agent. */
 import { fileURLToPath } from 'node:url';
-import { startApacheServer } from '#testing/peers/apache-server.node.js';
-import { jvmOptions, runJava } from '#testing/peers/java.node.js';
-import { assertInstalled, javaBinary, peers } from '#testing/peers/peers.node.js';
-import { spawnInteractive } from '#testing/processes/interactive-process.node.js';
+import { startApacheServer } from '#tests/peers/apache-server.node.js';
+import { jvmOptions, runJava } from '#tests/peers/java.node.js';
+import { assertInstalled, javaBinary, peers } from '#tests/peers/peers.node.js';
+import { spawnInteractive } from '#tests/processes/interactive-process.node.js';
 import { type Launcher, PATIENCE_MS } from '../run/real-stage.node.js';
 import type { Scenario } from '../scenario.js';
 

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { jvmOptions } from '#testing/peers/java.node.js';
-import { javaBinary } from '#testing/peers/peers.node.js';
-import { spawnManaged } from '#testing/processes/child-process.node.js';
+import { jvmOptions } from '#tests/peers/java.node.js';
+import { javaBinary } from '#tests/peers/peers.node.js';
+import { spawnManaged } from '#tests/processes/child-process.node.js';
 import type { ApacheProbe } from '../scenario.js';
 import type { Hit } from './step-matcher.js';
 

@@ -2,13 +2,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { sendFourLetterWord } from '#testing/clients/four-letter-word.node.js';
-import { FaultProxy } from '#testing/faults/fault-proxy.node.js';
-import { EnsembleUnderTest, pauseProcess } from '#testing/processes/ensemble-under-test.node.js';
-import type { InteractiveProcess } from '#testing/processes/interactive-process.node.js';
+import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { FaultProxy } from '#tests/faults/fault-proxy.node.js';
+import { EnsembleUnderTest, pauseProcess } from '#tests/processes/ensemble-under-test.node.js';
+import type { InteractiveProcess } from '#tests/processes/interactive-process.node.js';
 import type { Scenario } from '../scenario.js';
 import type { Client, ClientOptions, RecipeClient, Stage } from './stage.js';
 

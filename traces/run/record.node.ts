@@ -1,5 +1,5 @@
 /** Runs a scenario on both implementations, one after the other, and pairs their steps. */
-import { artifactVersion } from '#testing/peers/jars.node.js';
+import { artifactVersion } from '#tests/peers/jars.node.js';
 import { type TraceOptions, traceApache } from '../apache/trace-apache.node.js';
 import type { Versions } from '../java-frame.js';
 import type { Recording } from '../recording.js';

@@ -66,7 +66,7 @@ export default {
         when: CREATE,
       },
       ours: {
-        file: '12-request-processors/request-throttler.ts',
+        file: '12-request-processors/throttling/request-throttler.ts',
         at: 'RequestThrottler.submit',
         show: path.OUR_REQUEST,
         when: CREATE,

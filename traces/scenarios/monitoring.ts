@@ -180,7 +180,7 @@ export default {
         when: MNTR,
       },
       ours: {
-        file: '07-standalone-startup/four-letter-words.ts',
+        file: '07-standalone-startup/connection/four-letter-words.ts',
         at: 'runFourLetterWord',
         show: { word: 'name' },
         when: MNTR,

@@ -5,7 +5,7 @@ const RECONFIG = { op: 'reconfig' };
 const THE_CHANGE = { zxid: '0x100000002' };
 const OUR_MEMBERSHIP = '25-production-ensemble/membership.ts';
 const OUR_COORDINATOR = '17-leader/reconfig/reconfig-coordinator.ts';
-const OUR_LEARNER = '18-follower/learner-reconfig.ts';
+const OUR_LEARNER = '18-follower/extensions/learner-reconfig.ts';
 
 const SEND_ACK = {
   at: 'SendAckRequestProcessor.processRequest',

@@ -86,7 +86,7 @@ export default {
       on: 'zoo1',
       caption: 'This log holds the only copy of everything that happened after the snapshot.',
       apache: { ...OPEN_LOG, when: { file: 'log.3' } },
-      ours: { file: '32-storage/data-files.ts', at: 'DataFiles.replay', show: { file: 'name' } },
+      ours: { file: '32-storage/database/data-files.ts', at: 'DataFiles.replay', show: { file: 'name' } },
     },
     replayStep('0x3', 'Sessions are replayed like znodes, so a client can resume its session after the crash.'),
     {

@@ -3,7 +3,7 @@ import * as path from './shared/request-path.js';
 
 const CREATE = { op: 'create' };
 const OUR_ARCHIVE = '04-serialization/binary-archive.ts';
-const OUR_SOCKET = '10-client-cnxn/client-cnxn-socket.ts';
+const OUR_SOCKET = '10-client-cnxn/session/client-cnxn-socket.ts';
 
 export default {
   chapter: 4,

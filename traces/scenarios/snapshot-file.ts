@@ -100,7 +100,7 @@ export default {
         when: PAYOUT,
       },
       ours: {
-        file: '32-storage/data-files.ts',
+        file: '32-storage/database/data-files.ts',
         at: 'restoreNode',
         show: { path: 'nodePath', data: 'node.data' },
         when: PAYOUT,

@@ -2,8 +2,8 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
-import { PEERS_DIRECTORY } from '#testing/peers/jars.node.js';
-import { runMaven } from '#testing/peers/maven.node.js';
+import { PEERS_DIRECTORY } from '#tests/peers/jars.node.js';
+import { runMaven } from '#tests/peers/maven.node.js';
 import { type JavaFrame, moduleOf, sourcePath, type Versions } from '../java-frame.js';
 
 /** @returns the lines of the frame's file; null if they are not available */

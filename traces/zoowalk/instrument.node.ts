@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import ts from 'typescript';
-import { findFunction } from '#testing/harness/call-tracer.node.js';
+import { findFunction } from '#tests/harness/call-tracer.node.js';
 import type { Step, ZoowalkProbe } from '../scenario.js';
 
 const CHAPTERS = fileURLToPath(new URL('../../chapters', import.meta.url));

@@ -13,7 +13,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/txn.js';
 import { DivergenceCheck } from '#32-storage/divergence-check.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const crc = (bytes: Uint8Array, start = 0, end = bytes.length): number =>
   finishCrc32(updateCrc32(CRC32_START, bytes, start, end)) >>> 0;

@@ -24,9 +24,9 @@ import {
   updateCrc32ByInts,
 } from '#01-data-model/digest/crc32.js';
 import { writeJuteString } from '#04-serialization/binary-archive.js';
-import { longOf, lowerInt, upperInt } from '#04-serialization/long-halves.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { longOf, lowerInt, upperInt } from '#runtime/long-halves.js';
 
 /** The digest algorithm of ZooKeeper 3.7 and later. Digests of different versions cannot be compared. */
 export const DIGEST_VERSION = 2;

@@ -4,8 +4,8 @@
  */
 import { generatedFileName } from '#05-jute/codegen/generated-file-name.js';
 import { type GeneratorOptions, generateTypeScript } from '#05-jute/codegen/typescript-generator.js';
-import { JuteError } from '#05-jute/jute-error.js';
 import { parseJute, type ResolveInclude, type Source } from '#05-jute/parser.js';
+import { JuteError } from '#05-jute/parsing/jute-error.js';
 import type { Schema } from '#05-jute/schema.js';
 
 export interface GeneratedFile {

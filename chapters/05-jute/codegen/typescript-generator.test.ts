@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from 'vitest';
 import { compileJute, type GeneratedFile } from '#05-jute/codegen/compile-files.js';
-import { JuteError } from '#05-jute/jute-error.js';
 import type { Source } from '#05-jute/parser.js';
+import { JuteError } from '#05-jute/parsing/jute-error.js';
 
 const OPTIONS = { importPrefix: '#05-jute/records/', command: 'npm run jute' };
 

@@ -4,7 +4,7 @@
  */
 
 import { ELEMENT_FUNCTIONS, flattenType } from '#05-jute/codegen/typescript-types.js';
-import { JuteError } from '#05-jute/jute-error.js';
+import { JuteError } from '#05-jute/parsing/jute-error.js';
 import type { RecordDeclaration, Schema } from '#05-jute/schema.js';
 
 /** @throws {JuteError} if a class name is reserved or ambiguous in TypeScript */

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { validateCreatePath, validatePath } from '#06-network-protocol/znode/paths.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 describe('validatePath', () => {
   test.each([

@@ -9,11 +9,11 @@ import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { RequestBudget } from '#07-standalone-startup/back-pressure/request-budget.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { ConnectionThrottle } from '#09-session-creation/connection-throttle.js';
-import type { ReplicaState } from '#12-request-processors/replica-state.js';
+import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import type { RequestChain } from '#12-request-processors/request-chain.js';
-import type { RequestThrottler } from '#12-request-processors/request-throttler.js';
 import type { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
+import type { RequestThrottler } from '#12-request-processors/throttling/request-throttler.js';
 
 export class ClientLimits {
   readonly connectionThrottle: ConnectionThrottle;

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { REQUEST_BUDGET_BYTES, RequestBudget } from '#07-standalone-startup/back-pressure/request-budget.js';
 import { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { framed } from '#testing/clients/raw-connection.node.js';
+import { framed } from '#tests/clients/raw-connection.node.js';
 
 function createParser() {
   const inProcess = { sizeBytes: 0 };

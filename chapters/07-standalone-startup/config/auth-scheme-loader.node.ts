@@ -2,7 +2,7 @@
 import { pathToFileURL } from 'node:url';
 import type { World } from '#00-introduction/world.js';
 import type { AuthProvider } from '#03-acl/auth-providers.js';
-import { type AuthScheme, createCustomProvider, validateAuthScheme } from '#03-acl/auth-scheme.js';
+import { type AuthScheme, createCustomProvider, validateAuthScheme } from '#03-acl/schemes/auth-scheme.js';
 import { readAuthProviderConfig } from '#07-standalone-startup/config/auth-provider-config.js';
 import { type ConfigSources, readConfigEntries } from '#07-standalone-startup/config/config-entries.js';
 import { type ConfigEntry, ConfigError, quoteValue } from '#07-standalone-startup/config/config-entry.js';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type Environment, readJvmProperties, SERVER_FLAG_VARIABLES } from '#07-standalone-startup/config/jvm-flags.js';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 function read(environment: Environment, lines = '', properties: Record<string, string> = {}) {
   const { disk } = new Simulation({ seed: 1 }).machine('server').world;

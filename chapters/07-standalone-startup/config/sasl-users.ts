@@ -7,7 +7,7 @@ import type { Buffer } from 'node:buffer';
 import { DiskError } from '#00-introduction/world.js';
 import { authenticationSchemes } from '#03-acl/access-control.js';
 import { SASL_SCHEME } from '#03-acl/auth-providers.js';
-import type { SaslSettings } from '#03-acl/sasl-login.js';
+import type { SaslSettings } from '#03-acl/schemes/sasl-login.js';
 import { SASL_PROVIDER_LINE } from '#07-standalone-startup/config/auth-provider-config.js';
 import type { ConfigEntries } from '#07-standalone-startup/config/config-entries.js';
 import { type ConfigEntry, ConfigError, quoteValue } from '#07-standalone-startup/config/config-entry.js';

@@ -1,13 +1,13 @@
 /** The server's configuration type. The keys and defaults are in `server-settings.ts`. */
 import type { AccessSettings } from '#03-acl/access-control.js';
-import type { EnsembleAuthSettings } from '#03-acl/ensemble-auth.js';
-import type { SaslSettings } from '#03-acl/sasl-login.js';
+import type { EnsembleAuthSettings } from '#03-acl/schemes/ensemble-auth.js';
+import type { SaslSettings } from '#03-acl/schemes/sasl-login.js';
 import type { ConnectionThrottleSettings } from '#09-session-creation/connection-throttle.js';
 import type { HandshakeServer, KnownSession } from '#09-session-creation/session-handshake.js';
 import type { AuditSettings } from '#12-request-processors/audit/audit-log.js';
 import type { PrimarySettings } from '#12-request-processors/primary-chain.js';
-import type { ThrottleSettings } from '#12-request-processors/request-throttler.js';
 import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
+import type { ThrottleSettings } from '#12-request-processors/throttling/request-throttler.js';
 import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
 
 /**

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { SERVER_SETTINGS, settings, withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { formatSettingsHelp } from '#07-standalone-startup/config/settings-help.js';
 import { decimal, fraction, javaInteger, kilobytes, limit } from '#07-standalone-startup/config/value-types.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 describe('the settings', () => {
   test.each(settings())('%s has a valid default', (_, setting) => {

@@ -9,7 +9,7 @@ import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { readServerConfig } from '#07-standalone-startup/config/zoo-cfg.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 type Properties = Readonly<Record<string, string>>;
 

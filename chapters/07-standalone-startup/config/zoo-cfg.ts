@@ -10,8 +10,8 @@
 import type { Address } from '#00-introduction/world.js';
 import { authenticationSchemes } from '#03-acl/access-control.js';
 import { type AuthProvider, SASL_SCHEME, saslProvider } from '#03-acl/auth-providers.js';
-import { ENSEMBLE_SCHEME } from '#03-acl/ensemble-auth.js';
-import { areDifferentAddresses } from '#03-acl/ip-address.js';
+import { ENSEMBLE_SCHEME } from '#03-acl/schemes/ensemble-auth.js';
+import { areDifferentAddresses } from '#03-acl/schemes/ip-address.js';
 import { readAuthProviderConfig, SASL_PROVIDER_LINE } from '#07-standalone-startup/config/auth-provider-config.js';
 import { type ConfigEntries, type ParsedSettings, readSettings } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError, invalidValueError, quoteValue } from '#07-standalone-startup/config/config-entry.js';

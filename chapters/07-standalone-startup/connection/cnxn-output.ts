@@ -6,7 +6,7 @@ import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
 import type { BackloggedConnection, BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
 import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
-import type { OutputPool } from '#07-standalone-startup/output-pool.js';
+import type { OutputPool } from '#07-standalone-startup/connection/output-pool.js';
 import type { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 
 /** Back-pressure: the server stops reading requests from a client when it owes that client this much. */

@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import type { Connection, World } from '#00-introduction/world.js';
 import type { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
 import type { CnxnStats } from '#07-standalone-startup/connection/cnxn-stats.js';
-import type { FourLetterResponse } from '#07-standalone-startup/four-letter-words.js';
+import type { FourLetterResponse } from '#07-standalone-startup/connection/four-letter-words.js';
 
 const WORD_BYTES = 4;
 

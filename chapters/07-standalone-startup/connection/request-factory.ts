@@ -5,8 +5,8 @@ import type { ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { Operation } from '#12-request-processors/operations/operation.js';
 import { type DecodedRequest, decodeRequest } from '#12-request-processors/operations/operation-table.js';
+import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import { createSession } from '#12-request-processors/operations/session.js';
-import type { ReplicaState } from '#12-request-processors/replica-state.js';
 import {
   forwardedSizeBytes,
   type RawRequest,

@@ -11,9 +11,9 @@ import {
 import { PEER_SETTINGS, peerConfig, peerSettings } from '#08-cluster-startup/config/peer-config.js';
 import { QuorumHierarchical } from '#14-leader-election/quorum-hierarchical.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -35,9 +35,9 @@ import { readServerList, type ServerList } from '#08-cluster-startup/config/serv
 import type { QuorumSasl } from '#08-cluster-startup/network/sasl-network.js';
 import type { QuorumOptions } from '#14-leader-election/quorum-config.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
-import { formatAddress, type QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import { formatAddress, type QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { MembershipSource } from '#25-production-ensemble/configuration-files.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 

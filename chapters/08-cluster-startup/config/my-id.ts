@@ -3,8 +3,8 @@ import type { Disk } from '#00-introduction/world.js';
 import { ConfigError, quoteValue } from '#07-standalone-startup/config/config-entry.js';
 import { parseServerId, SERVER_ID_FORMAT } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
-import { MEMBERSHIP_FILE } from '#25-production-ensemble/membership-file.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import { MEMBERSHIP_FILE } from '#25-production-ensemble/reconfig/membership-file.js';
 import { isMissingFile } from '#runtime/missing-file.js';
 
 /**

@@ -16,7 +16,7 @@ import {
   trueOrFalse,
   type ValueType,
 } from '#07-standalone-startup/config/value-types.js';
-import type { PeerRole } from '#14-leader-election/quorum-server.js';
+import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 
 /** `PEER_SETTINGS` documents each field and gives its zoo.cfg key. */
 export interface PeerConfig {

@@ -9,15 +9,15 @@ import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
-import { ReconfigurableElection } from '#08-cluster-startup/reconfigurable-election.js';
+import { ReconfigurableElection } from '#08-cluster-startup/extensions/reconfigurable-election.js';
 import type { Election } from '#08-cluster-startup/role.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import { ConfigurationFiles, type QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
 import { Membership } from '#25-production-ensemble/membership.js';
-import { retireMembershipFile } from '#25-production-ensemble/membership-file.js';
+import { retireMembershipFile } from '#25-production-ensemble/reconfig/membership-file.js';
 import { formatAddress } from '#runtime/network-error.js';
 
 const RECEIVED_CONFIG_NAME = 'the configuration received from another server';

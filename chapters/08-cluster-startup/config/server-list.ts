@@ -32,7 +32,7 @@ import {
   MEMBERSHIP_FILE,
   readMembershipFile,
   supersedes,
-} from '#25-production-ensemble/membership-file.js';
+} from '#25-production-ensemble/reconfig/membership-file.js';
 import { isMissingFile } from '#runtime/missing-file.js';
 
 /** The configured servers and their source. */

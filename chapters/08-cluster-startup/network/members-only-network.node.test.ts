@@ -9,11 +9,11 @@ import { serversOf } from '#08-cluster-startup/network/members-only-network.node
 import { createQuorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
-import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 
 const dir = createTempDirectory();
 afterAll(() => removeTempDirectory(dir));

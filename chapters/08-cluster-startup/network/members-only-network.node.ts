@@ -23,8 +23,8 @@ import type {
   Timer,
   World,
 } from '#00-introduction/world.js';
-import type { QuorumServer } from '#14-leader-election/quorum-server.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { AuthenticatedConnection } from '#15-fast-leader-election/connections/peer-identity.js';
 import type { Membership } from '#25-production-ensemble/membership.js';
 import { formatAddress } from '#runtime/network-error.js';

@@ -2,11 +2,11 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import type { Connection, ConnectionHandler, Network } from '#00-introduction/world.js';
 import { type QuorumSasl, SaslNetwork } from '#08-cluster-startup/network/sasl-network.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import { encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const ADDRESS = { host: 'zoo1', port: 3888 };
 const INITIAL_MESSAGE = encodeInitialMessage(serverId(2n), [{ host: 'zoo2', port: 3888 }], false);

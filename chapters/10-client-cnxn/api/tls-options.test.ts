@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 
 test.each([
   [[{ tls: { serverName: 'zoo1' } }], /^tls: unknown option "serverName".*Did you mean servername\?/],

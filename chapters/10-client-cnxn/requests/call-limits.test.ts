@@ -2,9 +2,9 @@
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import { connect } from '#10-client-cnxn/api/connect.js';
 import { AbortError } from '#10-client-cnxn/client-errors.js';
-import { connect } from '#10-client-cnxn/connect.js';
-import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture, replyWithData } from '#tests/fixtures/client-fixture.js';
 
 describe('an abort signal', () => {
   test('that is already aborted prevents the request from being sent', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { Chroot } from '#10-client-cnxn/requests/chroot.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 describe('a chroot', () => {
   const chroot = new Chroot('/app/x');

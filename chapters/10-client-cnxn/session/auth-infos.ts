@@ -7,8 +7,8 @@ import { Buffer } from 'node:buffer';
 import { AuthPacket, RequestHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
-import type { ClientCnxnSocket, FrameWriter } from '#10-client-cnxn/client-cnxn-socket.js';
 import type { AuthInfo } from '#10-client-cnxn/session/client-cnxn-options.js';
+import type { ClientCnxnSocket, FrameWriter } from '#10-client-cnxn/session/client-cnxn-socket.js';
 
 export class AuthInfos {
   readonly all: AuthInfo[];

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const at = (host: string, port = 2181) => ({ host, port });
 

@@ -9,8 +9,8 @@ import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { GetSASLRequest, ReplyHeader, RequestHeader, SetSASLResponse } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { FrameWriter } from '#10-client-cnxn/client-cnxn-socket.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
+import type { FrameWriter } from '#10-client-cnxn/session/client-cnxn-socket.js';
 import { CLIENT_SERVICE, type Credentials, DigestMd5Client, SaslError } from '#security/sasl/digest-md5.js';
 
 export class SaslClientLogin {

@@ -1,14 +1,14 @@
 /** Tests of a client with `renewSession`, whose sessions expire during simulated partitions. */
 import { describe, expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import type { ConnectOptions } from '#10-client-cnxn/connect.js';
+import type { ConnectOptions } from '#10-client-cnxn/api/connect.js';
 import { withSessionRenewal } from '#10-client-cnxn/session/session-renewal.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
 import { retry } from '#13-curator/retry.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { ClientFixture } from '#testing/fixtures/client-fixture.js';
+import { ClientFixture } from '#tests/fixtures/client-fixture.js';
 
 interface Setup {
   readonly zoo: SimulatedServer;

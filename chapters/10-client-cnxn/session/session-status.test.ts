@@ -1,9 +1,9 @@
 /** Tests of the session status API: `status`, `onStatus`, `until` and `lost`. */
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { connect } from '#10-client-cnxn/connect.js';
-import { ClientFixture, replyWithData } from '#testing/fixtures/client-fixture.js';
-import { proves } from '#testing/harness/proves.js';
+import { connect } from '#10-client-cnxn/api/connect.js';
+import { ClientFixture, replyWithData } from '#tests/fixtures/client-fixture.js';
+import { proves } from '#tests/harness/proves.js';
 
 describe('status', () => {
   test('is suspended on connection loss, and connected again after the reconnect', async () => {

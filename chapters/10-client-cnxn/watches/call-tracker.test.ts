@@ -13,7 +13,7 @@ import { Queue } from '#21-distributed-lock/queue.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { WAITERS } from '#testing/fixtures/waiting-recipes.js';
+import { WAITERS } from '#tests/fixtures/waiting-recipes.js';
 
 type Program = (client: ZooKeeper) => Promise<unknown>;
 

@@ -8,7 +8,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { ClientWatchRegistry, type WatchKind, watchKinds } from '#10-client-cnxn/watches/client-watch-registry.js';
 import { type SetWatchesBatch, setWatchesBatches } from '#10-client-cnxn/watches/set-watches-batches.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 /** Creates a registry with one watcher of each kind on a path, and a map from each watcher to its kind. */
 function withAllKinds(path: string): { watches: ClientWatchRegistry; kindByWatcher: Map<Watcher, string> } {

@@ -2,7 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import { retry } from '#13-curator/retry.js';
 import { startServer } from '#commands/server/start-server.node.js';

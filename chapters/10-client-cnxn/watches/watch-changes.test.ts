@@ -2,8 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { ClientFixture } from '#testing/fixtures/client-fixture.js';
-import type { ReceivedRequest, ScriptedConnection } from '#testing/fixtures/scripted-server.js';
+import { ClientFixture } from '#tests/fixtures/client-fixture.js';
+import type { ReceivedRequest, ScriptedConnection } from '#tests/fixtures/scripted-server.js';
 
 function reply(connection: ScriptedConnection, { xid, type }: ReceivedRequest): void {
   connection.sendFrame((archive) => {

@@ -4,7 +4,7 @@
  *
  * @apache audit.AuditHelper, audit.ZKAuditProvider
  */
-import { type AuditEvent, formatAuditEvent } from '#00-introduction/audit-event.js';
+
 import type { Log } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
@@ -16,6 +16,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { formatPerms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
+import { type AuditEvent, formatAuditEvent } from '#runtime/audit-event.js';
 
 /**
  * Clients choose their user names, which are logged for every operation. Each name is truncated separately, so that

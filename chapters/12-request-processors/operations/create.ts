@@ -1,7 +1,7 @@
 /** The four create operations: create, create2 (which also returns the stat), createContainer and createTTL. */
 import type { TxnResult } from '#01-data-model/apply-txn.js';
-import { CONTAINER_OWNER, MAX_TTL_MS, ttlOwner } from '#01-data-model/ephemeral-owner.js';
-import { parentPath } from '#01-data-model/node-path.js';
+import { CONTAINER_OWNER, MAX_TTL_MS, ttlOwner } from '#01-data-model/znode/ephemeral-owner.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Create2Response, type CreateRequest, CreateResponse, CreateTTLRequest } from '#05-jute/records/proto.js';
 import type { CreateTxn } from '#05-jute/records/txn.js';

@@ -1,6 +1,6 @@
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { ttlMsOf } from '#01-data-model/ephemeral-owner.js';
-import { parentPath } from '#01-data-model/node-path.js';
+import { ttlMsOf } from '#01-data-model/znode/ephemeral-owner.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';

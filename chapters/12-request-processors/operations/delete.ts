@@ -1,5 +1,5 @@
-import { parentPath } from '#01-data-model/node-path.js';
-import { isReservedPath } from '#01-data-model/reserved-paths.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
+import { isReservedPath } from '#01-data-model/znode/reserved-paths.js';
 import { DeleteRequest } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';

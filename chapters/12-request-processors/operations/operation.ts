@@ -12,7 +12,7 @@ import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import type { PrimaryState, ReplicaState } from '#12-request-processors/replica-state.js';
+import type { PrimaryState, ReplicaState } from '#12-request-processors/operations/replica-state.js';
 
 export type Operation = ReadOperation | WriteOperation;
 

@@ -29,8 +29,8 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ClientContext, ReadOperation } from '#12-request-processors/operations/operation.js';
+import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
-import type { ReplicaState } from '#12-request-processors/replica-state.js';
 import { MAX_COPIED_BYTES, ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 import { childListBytes } from '#12-request-processors/replies/reply-size.js';
 

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { CONFIG_PATH } from '#01-data-model/reserved-paths.js';
+import { CONFIG_PATH } from '#01-data-model/znode/reserved-paths.js';
 import { GetDataResponse, ReconfigRequest } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { parentPath } from '#01-data-model/node-path.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { recordDeletion } from '#12-request-processors/operations/delete.js';

@@ -9,7 +9,7 @@
 import type { Buffer } from 'node:buffer';
 import type { DataNode } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { pathHash } from '#01-data-model/node-path.js';
+import { pathHash } from '#01-data-model/znode/node-path.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Stat } from '#05-jute/records/data.js';
 import type { Zxid } from '#06-network-protocol/ids.js';

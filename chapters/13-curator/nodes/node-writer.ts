@@ -12,7 +12,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { NodeClaim } from '#13-curator/nodes/node-claim.js';
 import { replaceNode } from '#13-curator/nodes/replace-node.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
-import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retry-loop.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 
 /** The data of one `setData` call. Each call has its own object, so that equal data is still written again. */
 export interface Revision {

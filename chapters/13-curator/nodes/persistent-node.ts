@@ -25,7 +25,7 @@ import { runInSessions, type SessionProvider } from '#10-client-cnxn/session/ses
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { NodeClaim } from '#13-curator/nodes/node-claim.js';
 import { NodeWriter, type Revision, type WriteResult } from '#13-curator/nodes/node-writer.js';
-import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Emitter } from '#runtime/emitter.js';
 import type { OptionSchema, OptionValidator } from '#runtime/option-validation.js';
 

@@ -5,7 +5,7 @@
  */
 
 import type { Address, Clock, Timer } from '#00-introduction/world.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { formatAddress } from '#runtime/network-error.js';
 
 /** A healthy server with the lower ID may open several connections before its peer has connected back. */

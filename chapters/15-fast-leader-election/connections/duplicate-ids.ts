@@ -7,7 +7,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import type { Address, World } from '#00-introduction/world.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { FirstReachableConnector } from '#15-fast-leader-election/connections/connect-first-reachable.js';
 import type { ElectionConnection } from '#15-fast-leader-election/connections/election-connection.js';
 import { formatAddress } from '#runtime/network-error.js';

@@ -1,14 +1,14 @@
 import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { serverId } from '#14-leader-election/server-id.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import {
   decodeInitialMessage,
   encodeInitialMessage,
   InitialMessageError,
   MAX_INITIAL_MESSAGE_BYTES,
 } from '#15-fast-leader-election/connections/initial-message.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const ADDRESSES = [
   { host: 'zk1.example', port: 3888 },

@@ -12,8 +12,8 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Address } from '#00-introduction/world.js';
-import { formatAddress } from '#14-leader-election/quorum-server.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { formatAddress } from '#14-leader-election/servers/quorum-server.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { isWildcard } from '#runtime/network-error.js';
 
 export interface InitialMessage {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Connection } from '#00-introduction/world.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { ELECTION_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 test.each([

@@ -3,7 +3,7 @@
  * quorum TLS the transport knows no identity, and every claim is accepted.
  */
 import type { Connection } from '#00-introduction/world.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 
 export interface AuthenticatedConnection extends Connection {
   /** @returns whether the peer may act as this server. A refusal is logged with its reason */

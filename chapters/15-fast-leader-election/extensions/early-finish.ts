@@ -1,8 +1,8 @@
 /** Zoowalk only (ED-16). Skips the finalize wait after a leader crash, when it would only prolong the outage. */
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { sameVote } from '#14-leader-election/vote.js';
 import type { ElectionRound } from '#15-fast-leader-election/election-round.js';
-import type { Electorate } from '#15-fast-leader-election/electorate.js';
+import type { Electorate } from '#15-fast-leader-election/peer/electorate.js';
 import type { ElectionConnections } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
 /**

@@ -1,10 +1,8 @@
 /** Connects the extensions in this folder to `FastLeaderElection`, which knows none of them by name. */
 import type { Clock } from '#00-introduction/world.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
-import { type ElectingPeer, UNKNOWN_ZXID } from '#15-fast-leader-election/electing-peer.js';
 import type { Candidate, ElectionRound } from '#15-fast-leader-election/election-round.js';
-import type { Electorate } from '#15-fast-leader-election/electorate.js';
 import { haveSurvivorsAgreed } from '#15-fast-leader-election/extensions/early-finish.js';
 import { Joiners } from '#15-fast-leader-election/extensions/joiners.js';
 import { missedOurVote } from '#15-fast-leader-election/extensions/missed-vote.js';
@@ -12,6 +10,8 @@ import { Probe } from '#15-fast-leader-election/extensions/probe.js';
 import { Reconnector } from '#15-fast-leader-election/extensions/reconnector.js';
 import { leaderWithSmallerQuorum } from '#15-fast-leader-election/extensions/smaller-quorums.js';
 import type { Notification } from '#15-fast-leader-election/notification.js';
+import { type ElectingPeer, UNKNOWN_ZXID } from '#15-fast-leader-election/peer/electing-peer.js';
+import type { Electorate } from '#15-fast-leader-election/peer/electorate.js';
 import type { ElectionConnections } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
 interface Attempt {

@@ -4,13 +4,13 @@
  * committed, in which case only a server that has them may lead, so it must be able to run for election. A
  * joiner or a voter that has missed the proposal learns it from the notifications of the other voters.
  */
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
-import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
 import type { Candidate, ElectionRound } from '#15-fast-leader-election/election-round.js';
-import type { Electorate } from '#15-fast-leader-election/electorate.js';
 import { configVersionOf, type Notification } from '#15-fast-leader-election/notification.js';
-import { NO_CANDIDATE_ID } from '#15-fast-leader-election/vote-format.js';
+import type { ElectingPeer } from '#15-fast-leader-election/peer/electing-peer.js';
+import type { Electorate } from '#15-fast-leader-election/peer/electorate.js';
+import { NO_CANDIDATE_ID } from '#15-fast-leader-election/reporting/vote-format.js';
 
 /** The notification timeout at which a joining server withdraws its own candidacy. */
 const JOINER_TIMEOUT_MS = 3000;

@@ -1,7 +1,7 @@
 /** Zoowalk only. Resends a vote that arrived too early to be counted, without waiting for the notification timeout. */
-import type { ServerId } from '#14-leader-election/server-id.js';
-import type { ElectingPeer } from '#15-fast-leader-election/electing-peer.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { ElectionRound } from '#15-fast-leader-election/election-round.js';
+import type { ElectingPeer } from '#15-fast-leader-election/peer/electing-peer.js';
 
 /**
  * Whether the sender was still following or leading when it received this server's vote, so that it replied without

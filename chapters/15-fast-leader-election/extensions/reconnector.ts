@@ -3,8 +3,8 @@
  * proxy that forwards nothing, or wait for a TCP retransmission long after a partition has healed.
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
-import type { Electorate } from '#15-fast-leader-election/electorate.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import type { Electorate } from '#15-fast-leader-election/peer/electorate.js';
 import type { ElectionConnections } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
 /** How often an election retries its connections, regardless of the notification backoff. */

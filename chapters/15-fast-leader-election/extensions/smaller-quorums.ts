@@ -2,7 +2,7 @@
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
 import type { ElectionRound } from '#15-fast-leader-election/election-round.js';
-import type { Electorate } from '#15-fast-leader-election/electorate.js';
+import type { Electorate } from '#15-fast-leader-election/peer/electorate.js';
 
 /** @returns `vote` if its leader is accepted; null if this server must keep looking */
 export function leaderWithSmallerQuorum(electorate: Electorate, round: ElectionRound, vote: Vote): Vote | null {

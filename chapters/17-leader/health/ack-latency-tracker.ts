@@ -7,7 +7,7 @@
 
 import type { Clock } from '#00-introduction/world.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { Summary } from '#runtime/summary.js';
 
 /** The measurement for one server. */

@@ -6,8 +6,8 @@
  * leader must then step down. In the next epoch the observer persists the leader's history, which includes the pending
  * configuration, and its ACK of NEWLEADER completes the joint quorum. No quorum rule is relaxed.
  */
-import type { ServerId } from '#14-leader-election/server-id.js';
-import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import { leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 
 export class AckQuorumCheck {

@@ -3,7 +3,7 @@
  * closes or falls silent. In the second it keeps answering the pings that every learner gets twice per tick.
  */
 import type { Clock } from '#00-introduction/world.js';
-import type { QuorumChannel } from '#29-zab/quorum-channel.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 
 const CHECKS_PER_TIMEOUT = 40;
 

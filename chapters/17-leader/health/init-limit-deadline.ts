@@ -3,9 +3,9 @@
  * while a follower is receiving data, so that a large snapshot on a slow link does not cause one election after another.
  */
 import type { Timer } from '#00-introduction/world.js';
-import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
-import type { Leadership } from '#17-leader/leadership.js';
 import type { LearnerRegistry } from '#17-leader/learner-registry.js';
+import { leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
+import type { Leadership } from '#17-leader/lifecycle/leadership.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 
 export function enforceInitLimit(member: EnsembleMember, learners: LearnerRegistry, leadership: Leadership): Timer {

@@ -5,11 +5,11 @@
  * A server whose history is from a later epoch stays out. The quorum must then have lost its data, and that server may
  * have the last copy.
  */
-import type { ServerId } from '#14-leader-election/server-id.js';
-import type { Leadership } from '#17-leader/leadership.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import type { Leadership } from '#17-leader/lifecycle/leadership.js';
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { MAX_FOREIGN_EPOCH } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
 
 export class LaterEpochCheck {
   private readonly member: EnsembleMember;

@@ -2,14 +2,14 @@
 
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { AckQuorumCheck } from '#17-leader/health/ack-quorum-check.js';
 import { SyncLimitCheck } from '#17-leader/health/sync-limit-check.js';
-import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
 import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
-import type { Leadership } from '#17-leader/leadership.js';
 import type { LearnerProgress } from '#17-leader/learner-handler.js';
 import type { LearnerRegistry } from '#17-leader/learner-registry.js';
+import { leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
+import type { Leadership } from '#17-leader/lifecycle/leadership.js';
 import { hasSameQuorumAddresses } from '#25-production-ensemble/membership.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 

@@ -3,13 +3,13 @@
  * The limit on unknown servers and the check for a duplicate `myid` are Zoowalk's own.
  */
 import type { Connection } from '#00-introduction/world.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
 import { isResponding, isSilent } from '#17-leader/health/duplicate-learner.js';
-import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
 import type { LearnerProgress } from '#17-leader/learner-handler.js';
+import { leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
+import { ChannelError, type QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { ChannelError, type QuorumChannel } from '#29-zab/quorum-channel.js';
 import { type LearnerInfoPacket, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
 
 /** The limit on learners that are not in the configuration. */

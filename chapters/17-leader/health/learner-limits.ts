@@ -1,10 +1,10 @@
 /** The limits on a learner's connection in each phase: on its silence, on its packets, and on what waits to be sent to it. */
 import { Buffer } from 'node:buffer';
-import { PROGRESS_INTERVAL_BYTES, withProgressRequest } from '#16-leader-follower-sync/sync-progress.js';
-import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
+import { PROGRESS_INTERVAL_BYTES, withProgressRequest } from '#16-leader-follower-sync/extensions/sync-progress.js';
+import { leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MAX_LAG_BYTES } from '#29-zab/member/member-log.js';
-import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import { approximateSnapshotBytes } from '#32-storage/snapshot-task.js';
 

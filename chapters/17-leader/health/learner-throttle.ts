@@ -10,8 +10,8 @@
 import type { Clock, Timer } from '#00-introduction/world.js';
 import { CATCH_UP_BUDGET_BYTES } from '#07-standalone-startup/back-pressure/request-budget.js';
 import { forwardedSizeBytes } from '#12-request-processors/request.js';
-import type { LeaderTimeouts } from '#17-leader/leader-timeouts.js';
-import type { QuorumChannel } from '#29-zab/quorum-channel.js';
+import type { LeaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import { Fifo } from '#runtime/fifo.js';
 

@@ -7,7 +7,7 @@
  * @apache server.quorum.LearnerHandler.SyncLimitCheck
  */
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import type { LeaderTimeouts } from '#17-leader/leader-timeouts.js';
+import type { LeaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
 
 export class SyncLimitCheck {
   private readonly maxRounds: number;

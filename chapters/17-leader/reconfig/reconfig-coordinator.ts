@@ -14,15 +14,15 @@ import type { DiskError } from '#00-introduction/world.js';
 import type { ReconfigRequest } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
+import type { NextConfiguration } from '#12-request-processors/operations/replica-state.js';
 import type { PrimaryChainDependencies } from '#12-request-processors/primary-chain.js';
-import type { NextConfiguration } from '#12-request-processors/replica-state.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { LearnerProgress } from '#17-leader/learner-handler.js';
 import { ReconfigGate } from '#17-leader/reconfig/reconfig-gate.js';
-import { resolveReconfigRequest } from '#25-production-ensemble/reconfig-request.js';
+import { resolveReconfigRequest } from '#25-production-ensemble/reconfig/reconfig-request.js';
+import { decodePacket, encodePacket, peekRecord } from '#29-zab/channel/packet-codec.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { decodePacket, encodePacket, peekRecord } from '#29-zab/packet-codec.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 
 interface Learners {

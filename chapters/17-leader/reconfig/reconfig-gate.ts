@@ -13,7 +13,7 @@ import type { DiskError, Timer } from '#00-introduction/world.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
-import { leaderTimeouts } from '#17-leader/leader-timeouts.js';
+import { leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { Fifo } from '#runtime/fifo.js';
 

@@ -1,10 +1,10 @@
 /** Counts the packets of one learner in the broadcast phase, for monitoring (chapter 26). */
 
 import type { LearnerStats } from '#12-request-processors/request-chain.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
-import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 
 export class LearnerTraffic implements LearnerStats {

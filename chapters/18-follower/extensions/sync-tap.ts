@@ -3,13 +3,13 @@
  * sends progress reports, which only a Zoowalk leader asks for. Both watch the channel, so `syncWithLeader` knows of neither.
  */
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
-import { ProgressReporter } from '#16-leader-follower-sync/sync-progress.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import { ProgressReporter } from '#16-leader-follower-sync/extensions/sync-progress.js';
+import { LearnerReconfig } from '#18-follower/extensions/learner-reconfig.js';
 import type { MasterConnection } from '#18-follower/leader-connector.js';
-import { LearnerReconfig } from '#18-follower/learner-reconfig.js';
+import { decodePacket } from '#29-zab/channel/packet-codec.js';
+import type { ChannelTap, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { decodePacket } from '#29-zab/packet-codec.js';
-import type { ChannelTap, QuorumChannel } from '#29-zab/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 
 export class SyncTap implements ChannelTap {

@@ -7,7 +7,7 @@ import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import { formatHex, formatRecord } from '#20-data-files/dump/format-record.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
-import { toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
+import { toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { readTxnLog, type TxnLogEnd, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
 

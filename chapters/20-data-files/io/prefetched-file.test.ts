@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { expect, test, vi } from 'vitest';
 import { PrefetchedFile } from '#20-data-files/io/prefetched-file.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { interceptDisk } from '#testing/fixtures/intercepted-disk.js';
+import { interceptDisk } from '#tests/fixtures/intercepted-disk.js';
 
 const MIB = 0x10_0000;
 

@@ -13,8 +13,8 @@ import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { withShortReads } from '#testing/fixtures/sample-log.js';
-import { thrownBy } from '#testing/harness/thrown-by.js';
+import { withShortReads } from '#tests/fixtures/sample-log.js';
+import { thrownBy } from '#tests/harness/thrown-by.js';
 
 type Codec = 'gz' | 'snappy';
 const CODECS: readonly Codec[] = ['gz', 'snappy'];

@@ -7,7 +7,7 @@ import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CreatedNode } from '#13-curator/protected-create.js';
-import { withRetry } from '#13-curator/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import { type Grant, HeldLock } from '#21-distributed-lock/held-lock.js';
 import { runWithLimits, trackWrite, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
 

@@ -4,7 +4,7 @@
  */
 import type { Stat } from '#05-jute/records/data.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { ignoreNoNode } from '#13-curator/retry-loop.js';
+import { ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 
 /** Idempotent. Does nothing if the node is missing or `isOwn` rejects it. */
 export async function deleteOwnNode(session: ZooKeeper, path: string, isOwn: (stat: Stat) => boolean): Promise<void> {

@@ -8,7 +8,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, ignoreNoNode } from '#13-curator/retry-loop.js';
+import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
 import { removeWatch } from '#21-distributed-lock/support/contenders.js';
 

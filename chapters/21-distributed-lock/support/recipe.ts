@@ -13,7 +13,7 @@ import { checkedAcl, checkedPath, checkOptions } from '#10-client-cnxn/requests/
 import { withSessionRenewal } from '#10-client-cnxn/session/session-renewal.js';
 import type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retry-loop.js';
+import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { withAcl } from '#21-distributed-lock/support/client-view.js';
 import { runWithDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import type { RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';

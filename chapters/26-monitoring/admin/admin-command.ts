@@ -11,7 +11,7 @@ import { Buffer } from 'node:buffer';
 import type { DiskFile } from '#00-introduction/world.js';
 import type { Identities } from '#03-acl/access-control.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
-import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { NOT_SERVING } from '#26-monitoring/four-letter-words/command-table.js';
 

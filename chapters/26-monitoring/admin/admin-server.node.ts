@@ -20,15 +20,15 @@ import { type AdminCommand, runCommand } from '#26-monitoring/admin/admin-comman
 import { restrictByDefault } from '#26-monitoring/admin/default-access.js';
 import { ensembleCommands, type QuorumPeerView } from '#26-monitoring/admin/ensemble-commands.js';
 import { renderEnsemblePage, SCRIPT, STYLE } from '#26-monitoring/admin/ensemble-page.js';
+import { EnsembleView, type LocalMember } from '#26-monitoring/admin/ensemble-view.js';
 import { formatJson } from '#26-monitoring/admin/format-json.js';
 import { parseRequestTarget, type RequestTarget } from '#26-monitoring/admin/request-target.js';
 import { type Restorable, snapshotCommands } from '#26-monitoring/admin/snapshot-commands.js';
 import { stateCommands } from '#26-monitoring/admin/state-commands.js';
-import { EnsembleView, type LocalMember } from '#26-monitoring/ensemble-view.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { DEFAULT_OPTIONS, HttpListener, SERVLET_OPTIONS } from '#26-monitoring/http/http-listener.node.js';
 import type { MetricsSource } from '#26-monitoring/metrics.js';
-import { processView } from '#26-monitoring/process-view.node.js';
+import { processView } from '#26-monitoring/sources/process-view.node.js';
 import { isLoopback } from '#runtime/network-error.js';
 import { printable } from '#runtime/printable.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';

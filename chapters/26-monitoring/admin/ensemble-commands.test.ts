@@ -7,7 +7,7 @@ import {
   type SimulatedEnsembleOptions,
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 /** Starts an ensemble with server 3 as leader and server 4 as observer. A client of the observer creates one node. */
 async function ensemble(options: Partial<SimulatedEnsembleOptions> = {}): Promise<SimulatedEnsemble> {

@@ -8,14 +8,14 @@
 import type { Address } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
-import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
 import type { LearnerStats } from '#12-request-processors/request-chain.js';
-import { formatAddress, type QuorumServer } from '#14-leader-election/quorum-server.js';
-import { serverId } from '#14-leader-election/server-id.js';
+import { formatAddress, type QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import type { Membership } from '#25-production-ensemble/membership.js';
 import { type AdminCommand, type CommandResponse, command, type Fields } from '#26-monitoring/admin/admin-command.js';
-import { formatJavaAddress } from '#26-monitoring/text-format.js';
+import { formatJavaAddress } from '#26-monitoring/four-letter-words/text-format.js';
 import { epochOf } from '#29-zab/epochs.js';
 
 /** Both fields are absent on a standalone server. */

@@ -4,7 +4,7 @@
  *
  * Untrusted text, such as host names and other members' replies, must go through `escapeHtml`.
  */
-import type { MemberView } from '#26-monitoring/ensemble-view.js';
+import type { MemberView } from '#26-monitoring/admin/ensemble-view.js';
 
 const REFRESH_MS = 2000;
 

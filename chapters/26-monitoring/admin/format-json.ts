@@ -4,7 +4,7 @@
  *
  * @apache server.admin.JsonOutputter
  */
-import { formatDecimal } from '#26-monitoring/text-format.js';
+import { formatDecimal } from '#26-monitoring/four-letter-words/text-format.js';
 import { printableJson } from '#runtime/printable.js';
 
 /** A number that is written with a decimal point even if it is whole, like a Java `double`. */

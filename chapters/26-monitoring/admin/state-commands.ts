@@ -5,8 +5,8 @@
  */
 
 import { hex, NO_SESSION } from '#06-network-protocol/ids.js';
-import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
-import { FULL_VERSION } from '#07-standalone-startup/version.js';
+import { FULL_VERSION } from '#07-standalone-startup/config/version.js';
+import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
 import {
   type AdminCommand,
   type AdminRequest,
@@ -22,10 +22,10 @@ import {
 } from '#26-monitoring/four-letter-words/command-table.js';
 import { interestOps, operationName } from '#26-monitoring/four-letter-words/connection-commands.js';
 import { dataDirs, directorySizes } from '#26-monitoring/four-letter-words/server-commands.js';
+import { formatJavaAddress } from '#26-monitoring/four-letter-words/text-format.js';
 import { TraceMask } from '#26-monitoring/four-letter-words/trace-mask.js';
 import { watches } from '#26-monitoring/four-letter-words/watch-commands.js';
 import { type MetricsSource, memberMetrics, metrics } from '#26-monitoring/metrics.js';
-import { formatJavaAddress } from '#26-monitoring/text-format.js';
 import { groupByKey } from '#runtime/group-by-key.js';
 
 const EXPOSES_PASSWORDS_ERROR =

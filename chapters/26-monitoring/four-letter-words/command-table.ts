@@ -4,13 +4,13 @@
  * @apache server.command.CommandExecutor
  */
 
+import { FULL_VERSION } from '#07-standalone-startup/config/version.js';
 import type {
   FourLetterResponse,
   FourLetterWord,
   FourLetterWords,
   MonitoredServer,
-} from '#07-standalone-startup/four-letter-words.js';
-import { FULL_VERSION } from '#07-standalone-startup/version.js';
+} from '#07-standalone-startup/connection/four-letter-words.js';
 import { connections } from '#26-monitoring/four-letter-words/connection-commands.js';
 import { formatDump } from '#26-monitoring/four-letter-words/dump-command.js';
 import {
@@ -19,6 +19,7 @@ import {
   formatDirectorySizes,
   formatServerStats,
 } from '#26-monitoring/four-letter-words/server-commands.js';
+import { joinLines } from '#26-monitoring/four-letter-words/text-format.js';
 import { TraceMask } from '#26-monitoring/four-letter-words/trace-mask.js';
 import {
   formatWatchesByPath,
@@ -26,7 +27,6 @@ import {
   formatWatchSummary,
 } from '#26-monitoring/four-letter-words/watch-commands.js';
 import { metrics, resetMetrics } from '#26-monitoring/metrics.js';
-import { joinLines } from '#26-monitoring/text-format.js';
 import { printable } from '#runtime/printable.js';
 
 /** Information about the process and its host. The functions are called for every request. */

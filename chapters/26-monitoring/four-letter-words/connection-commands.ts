@@ -6,9 +6,9 @@
 
 import { hex } from '#06-network-protocol/ids.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
-import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import type { MonitoredConnection, MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { formatJavaAddress, joinLines } from '#26-monitoring/text-format.js';
+import { formatJavaAddress, joinLines } from '#26-monitoring/four-letter-words/text-format.js';
 
 export function connections({ cnxns }: MonitoredServer): string {
   const texts = cnxns.connections.map((connection) => {

@@ -5,8 +5,8 @@
  */
 
 import { hex, NO_SESSION } from '#06-network-protocol/ids.js';
-import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
-import { formatJavaAddress, formatJavaDate, joinLines } from '#26-monitoring/text-format.js';
+import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
+import { formatJavaAddress, formatJavaDate, joinLines } from '#26-monitoring/four-letter-words/text-format.js';
 import { groupByKey } from '#runtime/group-by-key.js';
 import { printable } from '#runtime/printable.js';
 

@@ -3,11 +3,11 @@
 import type { Disk } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
-import { FULL_VERSION } from '#07-standalone-startup/version.js';
+import { FULL_VERSION } from '#07-standalone-startup/config/version.js';
+import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { formatBriefConnections } from '#26-monitoring/four-letter-words/connection-commands.js';
-import { formatDecimal, joinLines } from '#26-monitoring/text-format.js';
+import { formatDecimal, joinLines } from '#26-monitoring/four-letter-words/text-format.js';
 import { isMissingFile } from '#runtime/missing-file.js';
 import { printable } from '#runtime/printable.js';
 

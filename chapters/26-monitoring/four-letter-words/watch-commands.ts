@@ -7,8 +7,8 @@
 
 import type { Watcher } from '#02-watch/watch-manager.js';
 import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
-import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
-import { joinLines } from '#26-monitoring/text-format.js';
+import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
+import { joinLines } from '#26-monitoring/four-letter-words/text-format.js';
 import { groupByKey } from '#runtime/group-by-key.js';
 import { printable } from '#runtime/printable.js';
 

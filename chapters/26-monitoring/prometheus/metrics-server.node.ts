@@ -12,8 +12,8 @@ import type { AdminTarget } from '#26-monitoring/admin/admin-server.node.js';
 import { parseRequestTarget } from '#26-monitoring/admin/request-target.js';
 import { DEFAULT_OPTIONS, HttpListener, SERVLET_OPTIONS } from '#26-monitoring/http/http-listener.node.js';
 import { usesPrometheus } from '#26-monitoring/metrics.js';
-import { processView } from '#26-monitoring/process-view.node.js';
 import { formatPrometheus, selectSamples } from '#26-monitoring/prometheus/prometheus-format.js';
+import { processView } from '#26-monitoring/sources/process-view.node.js';
 
 const MAX_CONNECTIONS = 20;
 const IDLE_TIMEOUT_MS = 30_000;

@@ -11,9 +11,9 @@
  * @apache metrics.prometheus.PrometheusMetricsProvider
  */
 import type { NamedSummary } from '#12-request-processors/request-chain.js';
+import { joinLines } from '#26-monitoring/four-letter-words/text-format.js';
 import { counters, gauges, type MetricsSource, summaries } from '#26-monitoring/metrics.js';
-import { type KeyedMetric, quotaMetrics } from '#26-monitoring/namespace-metrics.js';
-import { joinLines } from '#26-monitoring/text-format.js';
+import { type KeyedMetric, quotaMetrics } from '#26-monitoring/sources/namespace-metrics.js';
 import type { MemberMetrics } from '#29-zab/member/member-metrics.js';
 
 const QUANTILES = [0.5, 0.9, 0.99];

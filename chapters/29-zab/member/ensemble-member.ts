@@ -1,11 +1,11 @@
 /** The interface between a quorum peer and its roles (leader, follower, observer), in both directions. */
 import type { World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import type { FourLetterWords } from '#07-standalone-startup/four-letter-words.js';
+import type { FourLetterWords } from '#07-standalone-startup/connection/four-letter-words.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import type { QuorumOptions } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
 import type { Membership } from '#25-production-ensemble/membership.js';
 import type { Epochs } from '#29-zab/epochs.js';

@@ -4,7 +4,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { CONFIG_PATH } from '#01-data-model/reserved-paths.js';
+import { CONFIG_PATH } from '#01-data-model/znode/reserved-paths.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { ChainOwner, RequestChain } from '#12-request-processors/request-chain.js';

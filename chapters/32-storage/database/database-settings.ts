@@ -2,7 +2,7 @@
 
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import type { AutopurgeSettings } from '#27-log-purging/purge.js';
-import type { RecoverySettings } from '#32-storage/data-files.js';
+import type { RecoverySettings } from '#32-storage/database/data-files.js';
 import type { SnapshotterSettings } from '#32-storage/snapshotter.js';
 import type { TxnLogSettings } from '#32-storage/txn-log.js';
 

@@ -6,7 +6,7 @@
 
 import type { Disk } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { maxStoredBytes } from '#32-storage/data-files.js';
+import { maxStoredBytes } from '#32-storage/database/data-files.js';
 import type { ResolvedSettings } from '#32-storage/database/database-settings.js';
 import { approximateSnapshotBytes } from '#32-storage/snapshot-task.js';
 import { epochBoundariesOf } from '#32-storage/txn-log/epoch-boundaries.js';

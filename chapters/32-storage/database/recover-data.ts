@@ -1,14 +1,14 @@
 /** Runs recovery for a database: at startup, and again to return to an earlier zxid. */
 
 import type { Disk, Log } from '#00-introduction/world.js';
-import { lowerInt } from '#04-serialization/long-halves.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
-import { TxnLogError } from '#20-data-files/txn-log-error.js';
-import { DataFiles, type RecoverySettings } from '#32-storage/data-files.js';
+import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
+import { DataFiles, type RecoverySettings } from '#32-storage/database/data-files.js';
 import { type RecoveryResult, recover } from '#32-storage/recovery.js';
 import { logGapError, RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { epochBoundariesOf } from '#32-storage/txn-log/epoch-boundaries.js';
+import { lowerInt } from '#runtime/long-halves.js';
 
 export interface RecoveredData extends RecoveryResult {
   /** The snapshot that recovery started from. */

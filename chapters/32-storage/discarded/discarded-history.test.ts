@@ -13,10 +13,10 @@ import type { RecoveryResult } from '#32-storage/recovery.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
 import type { PowerLossMode } from '#simulator/world/disk/power-loss.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { DATABASE_SETTINGS, DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
-import { interceptDisk, MUTATING_CALLS } from '#testing/fixtures/intercepted-disk.js';
-import { ModelHistory } from '#testing/fixtures/model-history.js';
-import type { ModelOperation } from '#testing/fixtures/model-tree.js';
+import { DATABASE_SETTINGS, DataDirFixture, LOG_DIR, SNAPSHOT_DIR } from '#tests/fixtures/data-dir-fixture.js';
+import { interceptDisk, MUTATING_CALLS } from '#tests/fixtures/intercepted-disk.js';
+import { ModelHistory } from '#tests/fixtures/model-history.js';
+import type { ModelOperation } from '#tests/fixtures/model-tree.js';
 
 const SETTINGS = { ...DATABASE_SETTINGS, txnLogSizeLimitBytes: 300 };
 const DIRECTORIES = { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR };

@@ -8,8 +8,8 @@
 import type { Clock } from '#00-introduction/world.js';
 import type { DataNode } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { parentPath } from '#01-data-model/node-path.js';
-import { CONFIG_PATH, isReservedPath } from '#01-data-model/reserved-paths.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
+import { CONFIG_PATH, isReservedPath } from '#01-data-model/znode/reserved-paths.js';
 
 export type HistoryRelation =
   /** The new tree accounts for everything in the old one: this server had only fallen behind. */

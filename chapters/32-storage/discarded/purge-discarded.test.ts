@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { purgeDiscarded } from '#32-storage/discarded/purge-discarded.js';
-import { DataDirFixture, LOG_DIR, newTree, SNAPSHOT_DIR } from '#testing/fixtures/data-dir-fixture.js';
+import { DataDirFixture, LOG_DIR, newTree, SNAPSHOT_DIR } from '#tests/fixtures/data-dir-fixture.js';
 
 const HISTORY = ['log.1', 'log.3', 'log.5', 'snapshot.0', 'snapshot.2', 'snapshot.4'];
 const LAST_STATE = ['log.3', 'log.5', 'snapshot.4'];

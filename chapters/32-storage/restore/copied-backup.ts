@@ -3,9 +3,9 @@
  * As in Apache's server, the name determines the last zxid, so the znodes may carry higher zxids than their tree.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { CONFIG_PATH } from '#01-data-model/reserved-paths.js';
+import { CONFIG_PATH } from '#01-data-model/znode/reserved-paths.js';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
-import type { DataFiles } from '#32-storage/data-files.js';
+import type { DataFiles } from '#32-storage/database/data-files.js';
 
 /** The zxid that `assignFirstZxid` gives to any backup. */
 export const COPIED_BACKUP_ZXID: Zxid = zxid(1n);

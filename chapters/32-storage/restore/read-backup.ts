@@ -1,10 +1,10 @@
 /** Reads an uploaded snapshot as a complete state, which no log follows. */
 import type { World } from '#00-introduction/world.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
-import { looksLikeTtl } from '#01-data-model/ephemeral-owner.js';
+import { looksLikeTtl } from '#01-data-model/znode/ephemeral-owner.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
-import { DataFiles, type LoadedSnapshot } from '#32-storage/data-files.js';
+import { DataFiles, type LoadedSnapshot } from '#32-storage/database/data-files.js';
 import type { Database } from '#32-storage/database.js';
 import { UploadError } from '#32-storage/restore/save-upload.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
 import { createCompressor } from '#20-data-files/io/snapshot-compression.js';
 import { saveUpload, UploadError } from '#32-storage/restore/save-upload.js';
-import { DataDirFixture } from '#testing/fixtures/data-dir-fixture.js';
+import { DataDirFixture } from '#tests/fixtures/data-dir-fixture.js';
 
 const PATH = '/data/upload';
 

@@ -7,7 +7,7 @@
 import type { World } from '#00-introduction/world.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import type { Autopurge } from '#27-log-purging/purge.js';
-import { DataFiles } from '#32-storage/data-files.js';
+import { DataFiles } from '#32-storage/database/data-files.js';
 import {
   type DatabaseSettings,
   type ResolvedSettings,

@@ -2,8 +2,8 @@ import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import type { Clock } from '#00-introduction/world.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
-import { DATABASE_SETTINGS, DataDirFixture, newTree } from '#testing/fixtures/data-dir-fixture.js';
-import { createNode } from '#testing/fixtures/sample-log.js';
+import { DATABASE_SETTINGS, DataDirFixture, newTree } from '#tests/fixtures/data-dir-fixture.js';
+import { createNode } from '#tests/fixtures/sample-log.js';
 
 /** Returns the messages that recovery logs when each read takes `readMs`. */
 async function recoveryMessages(readMs: number): Promise<string[]> {

@@ -4,8 +4,8 @@
  * missing between them.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { lowerInt } from '#04-serialization/long-halves.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
+import { lowerInt } from '#runtime/long-halves.js';
 
 /** A learner that has missed more epochs than this receives a snapshot. */
 const MAX_BOUNDARIES = 1000;

@@ -9,8 +9,8 @@ import { epochBoundariesOf } from '#32-storage/txn-log/epoch-boundaries.js';
 import { readHistory, TxnHistory } from '#32-storage/txn-log/txn-history.js';
 import { TxnLog } from '#32-storage/txn-log.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { newTree } from '#testing/fixtures/data-dir-fixture.js';
-import { createNode, sampleLog } from '#testing/fixtures/sample-log.js';
+import { newTree } from '#tests/fixtures/data-dir-fixture.js';
+import { createNode, sampleLog } from '#tests/fixtures/sample-log.js';
 
 function txn(epoch: number, counter: number, data: Buffer = Buffer.from('x')): Transaction {
   const { header, ...rest } = createNode(counter, data);

@@ -4,9 +4,9 @@
  */
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
+import { encodePacket } from '#29-zab/channel/packet-codec.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { encodePacket } from '#29-zab/packet-codec.js';
-import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import {
   type AckEpochPacket,
   type AckPacket,

@@ -1,8 +1,8 @@
 /** The capstone's follower role: connects to the leader, with retries, and runs a `LeaderConnection`. */
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { leaderAddresses } from '#18-follower/leader-connector.js';
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
 import { OutOfOrderError } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import { CannotTruncateError } from '#33-outlook/capstone/follower-database.js';
 import { LeaderConnection } from '#33-outlook/capstone/leader-connection.js';

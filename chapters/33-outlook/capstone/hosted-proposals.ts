@@ -3,11 +3,11 @@
  * read barrier, which answers `sync` requests.
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Proposal } from '#17-leader/leader-zookeeper-server.js';
 import { type ProposalSink, Proposals } from '#17-leader/proposals.js';
+import { peekRecord } from '#29-zab/channel/packet-codec.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { peekRecord } from '#29-zab/packet-codec.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { ZabLeader } from '#33-outlook/capstone/zab-api.js';
 

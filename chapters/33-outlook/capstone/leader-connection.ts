@@ -8,10 +8,10 @@ import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js
 import { receiveSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { receiveTxnsUntil } from '#16-leader-follower-sync/synchronization.js';
 import { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
+import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
-import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
-import { ChannelError, QuorumChannel } from '#29-zab/quorum-channel.js';
 import {
   type CommitAndActivatePacket,
   type HandshakePacket,

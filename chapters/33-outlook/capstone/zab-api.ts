@@ -9,7 +9,7 @@
  * `labs/33-outlook/README.md` lists the invariants that the state machines must maintain.
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 
 /** A zxid is a bigint: the epoch in the upper 32 bits, and a counter in the lower. `zxid(value)` converts a bigint. */

@@ -6,7 +6,7 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
 import { EpochFileError } from '#20-data-files/epoch-file.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
-import { DataFiles, type RecoverySettings } from '#32-storage/data-files.js';
+import { DataFiles, type RecoverySettings } from '#32-storage/database/data-files.js';
 import { recover } from '#32-storage/recovery.js';
 import { isCopiedBackup } from '#32-storage/restore/copied-backup.js';
 import { prepareDirectories } from '#32-storage/startup/data-directories.js';

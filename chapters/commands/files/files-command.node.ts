@@ -19,8 +19,8 @@ import {
 } from '#07-standalone-startup/config/jvm-flags.js';
 import { SERVER_SETTINGS } from '#07-standalone-startup/config/server-settings.js';
 import { readMemberId } from '#08-cluster-startup/config/configuration.js';
+import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { SnapshotError } from '#20-data-files/snapshot-reader.js';
-import { TxnLogError } from '#20-data-files/txn-log-error.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { resolveDataDirectories } from '#commands/data-directories.node.js';
 import { ExitCode } from '#commands/exit-code.js';

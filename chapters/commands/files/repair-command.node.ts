@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import type { Disk } from '#00-introduction/world.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
-import { MEMBERSHIP_FILE } from '#25-production-ensemble/membership-file.js';
+import { MEMBERSHIP_FILE } from '#25-production-ensemble/reconfig/membership-file.js';
 import { rejectMisplacedFiles } from '#32-storage/startup/data-directories.js';
 import type { DataDirectories } from '#32-storage/truncate-log.js';
 import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#commands/files/command-context.node.js';

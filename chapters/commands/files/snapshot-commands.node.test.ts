@@ -9,8 +9,8 @@ import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protoco
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { withSource } from '#commands/files/file-source.node.js';
 import { readBranchSizes } from '#commands/files/snapshot/snapshot-sizes.js';
-import { runFilesCommand } from '#testing/fixtures/run-files-command.node.js';
-import { OPEN_ACL } from '#testing/fixtures/sample-log.js';
+import { runFilesCommand } from '#tests/fixtures/run-files-command.node.js';
+import { OPEN_ACL } from '#tests/fixtures/sample-log.js';
 
 const golden = (name: string): string => fileURLToPath(new URL(`../../20-data-files/golden/${name}`, import.meta.url));
 

@@ -7,7 +7,7 @@
  */
 import { getHeapStatistics } from 'node:v8';
 import type { Log } from '#00-introduction/world.js';
-import type { MonitoredServer } from '#07-standalone-startup/four-letter-words.js';
+import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
 import { formatServerStats } from '#26-monitoring/four-letter-words/server-commands.js';
 
 export interface ReportedServer {

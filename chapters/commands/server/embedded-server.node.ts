@@ -9,8 +9,8 @@ import type { StandaloneConfiguration } from '#08-cluster-startup/config/configu
 import { createClientNetworks } from '#08-cluster-startup/network/secure-networks.node.js';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
-import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
+import { processView } from '#26-monitoring/sources/process-view.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
 import { sessionIdsOf } from '#commands/server/session-ids.js';
 import type { ServerStatus } from '#commands/server/status.js';

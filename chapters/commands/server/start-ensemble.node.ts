@@ -9,7 +9,7 @@
  */
 
 import { type ConfigValue, checkOptions, toConfigProperties } from '#07-standalone-startup/config/embedded-config.js';
-import type { MemberCommand } from '#08-cluster-startup/member-status.js';
+import type { MemberCommand } from '#08-cluster-startup/status/member-status.js';
 import { allocatePorts, createEnsembleLayout, HOST } from '#commands/server/ensemble/ensemble-layout.node.js';
 import { memberState } from '#commands/server/ensemble/ensemble-table.js';
 import { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';

@@ -6,7 +6,7 @@
  */
 
 import type { Log } from '#00-introduction/world.js';
-import type { AuthScheme } from '#03-acl/auth-scheme.js';
+import type { AuthScheme } from '#03-acl/schemes/auth-scheme.js';
 import { loadAuthSchemes } from '#07-standalone-startup/config/auth-scheme-loader.node.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import {

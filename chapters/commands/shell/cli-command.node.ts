@@ -9,7 +9,7 @@ import { pipeline } from 'node:stream/promises';
 import { styleText } from 'node:util';
 import { Command } from 'commander';
 import { isPropertyOption, parsePropertyOptions } from '#07-standalone-startup/config/jvm-flags.js';
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
 import { CommandLineError, parseArgs } from '#commands/shell/command-line.js';
 import { formatShellError } from '#commands/shell/error-format.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
-import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 
 const dir = createTempDirectory();
 afterAll(() => removeTempDirectory(dir));

@@ -12,7 +12,7 @@ import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import type { Environment, JvmProperties, JvmProperty } from '#07-standalone-startup/config/jvm-flags.js';
 import { JAVA_REVOCATION_PROPERTIES } from '#07-standalone-startup/config/unsupported-protections.js';
 import { javaInteger } from '#07-standalone-startup/config/value-types.js';
-import type { NodeConnectOptions } from '#10-client-cnxn/connect.node.js';
+import type { NodeConnectOptions } from '#10-client-cnxn/api/connect.node.js';
 import { loadJvmProperties } from '#commands/jvm-environment.node.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
 import type { Credentials } from '#security/sasl/digest-md5.js';

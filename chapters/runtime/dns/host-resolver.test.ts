@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type HostAddress, HostResolver, MAX_NAMES, SLOW_LOOKUP_MS } from '#runtime/dns/host-resolver.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { proves } from '#testing/harness/proves.js';
+import { proves } from '#tests/harness/proves.js';
 
 const at = (address: string): HostAddress[] => [{ address, family: 4 }];
 

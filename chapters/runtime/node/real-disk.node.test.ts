@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { DiskError } from '#00-introduction/world.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
-import { isLinux } from '#testing/harness/platform.node.js';
-import { thrownBy } from '#testing/harness/thrown-by.js';
+import { isLinux } from '#tests/harness/platform.node.js';
+import { thrownBy } from '#tests/harness/thrown-by.js';
 
 const disk = new RealDisk();
 let dir: string;

@@ -13,8 +13,8 @@
  */
 import { userInfo } from 'node:os';
 import { types } from 'node:util';
-import { type AuditEvent, formatAuditEvent } from '#00-introduction/audit-event.js';
 import { DiskError, type Log, NetworkError } from '#00-introduction/world.js';
+import { type AuditEvent, formatAuditEvent } from '#runtime/audit-event.js';
 import { printable, printableJson } from '#runtime/printable.js';
 
 export type LogLevel = 'info' | 'warn' | 'error';

@@ -5,7 +5,7 @@ import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type Connection, type ConnectionHandler, type Listener, NetworkError } from '#00-introduction/world.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { RealNetwork } from '#runtime/node/real-network.node.js';
-import { isLinux } from '#testing/harness/platform.node.js';
+import { isLinux } from '#tests/harness/platform.node.js';
 
 type LookupCallback = (error: Error | null, addresses: readonly { address: string; family: number }[]) => void;
 

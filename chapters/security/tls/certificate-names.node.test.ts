@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CertificateNames } from '#security/tls/certificate-names.node.js';
-import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 
 const authority = new CertificateAuthority();
 const namesOf = (hosts: readonly string[], subject = 'CN=common.example'): CertificateNames =>

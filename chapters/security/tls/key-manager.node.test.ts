@@ -8,7 +8,7 @@ import { TLS_PROTOCOLS } from '#security/tls/tls-config.js';
 import { TlsKeys } from '#security/tls/tls-keys.node.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
 import { subjectOf } from '#security/tls/x500-name.js';
-import { CertificateAuthority, type KeyAndCert } from '#testing/fixtures/certificates.node.js';
+import { CertificateAuthority, type KeyAndCert } from '#tests/fixtures/certificates.node.js';
 
 const dir = createTempDirectory();
 afterAll(() => removeTempDirectory(dir));

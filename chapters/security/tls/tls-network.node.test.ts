@@ -7,7 +7,7 @@ import type { TlsPolicy } from '#security/tls/tls-acceptor.node.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
 import { subjectOf } from '#security/tls/x500-name.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { CertificateAuthority } from '#testing/fixtures/certificates.node.js';
+import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 
 const authority = new CertificateAuthority();
 const serverKeys = authority.issue('CN=zoo1');

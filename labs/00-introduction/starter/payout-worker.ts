@@ -6,7 +6,7 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retry-loop.js';
+import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 
 const LEADER_PATH = '/payout/leader';
 

@@ -9,7 +9,7 @@
  *     record             its fields, in order
  */
 import { Buffer } from 'node:buffer';
-import { lowerInt, readLongAt, upperInt } from '#04-serialization/long-halves.js';
+import { lowerInt, readLongAt, upperInt } from '#runtime/long-halves.js';
 
 const TWO_POW_32 = 0x1_0000_0000;
 

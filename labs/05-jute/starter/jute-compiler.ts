@@ -8,6 +8,7 @@
  */
 import type { PrimitiveType } from '#04-serialization/record-type.js';
 import { archiveMethod, brandOf, elementFunction } from '#05-jute/codegen/typescript-types.js';
+import type { SymbolTable } from '#05-jute/parsing/symbol-table.js';
 import {
   type FieldDeclaration,
   type Module,
@@ -15,7 +16,6 @@ import {
   type RecordDeclaration,
   type Type,
 } from '#05-jute/schema.js';
-import type { SymbolTable } from '#05-jute/symbol-table.js';
 import { describeToken, type TokenReader } from '#05-jute/token-reader.js';
 
 // ------------------------------------------------------------------------------------------------------ parsing

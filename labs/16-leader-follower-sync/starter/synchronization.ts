@@ -27,10 +27,10 @@ import { invariant } from '#00-introduction/invariant.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
 import { receiveSnapshot, sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
-import type { QuorumChannel } from '#29-zab/quorum-channel.js';
 import {
   epochZxid,
   type HandshakePacket,

@@ -20,10 +20,10 @@ import { FinalRequestProcessor } from '#12-request-processors/final-request-proc
 import { createSession } from '#12-request-processors/operations/session.js';
 import { createInternalRequest, type Request } from '#12-request-processors/request.js';
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import { decodeRevalidateResult, encodePacket, encodeSessions, toRequestPacket } from '#29-zab/channel/packet-codec.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { createMemberReport } from '#29-zab/member/member-report.js';
-import { decodeRevalidateResult, encodePacket, encodeSessions, toRequestPacket } from '#29-zab/packet-codec.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';

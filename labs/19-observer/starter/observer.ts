@@ -11,12 +11,12 @@
  */
 import type { Random } from '#00-introduction/world.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { leaderAddresses, type MasterAddress } from '#18-follower/leader-connector.js';
 import type { LearnerBehavior, LearnerContext, LearnerRole } from '#18-follower/learner-role.js';
+import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/packet-codec.js';
-import { ChannelError } from '#29-zab/quorum-channel.js';
 import { type HandshakePacket, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 

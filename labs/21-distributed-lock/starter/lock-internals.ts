@@ -19,7 +19,7 @@ import type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type CreatedNode, protectedCreate } from '#13-curator/protected-create.js';
-import { guaranteedDelete, hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { guaranteedDelete, hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
 
 export interface LockSpec {
   /** The parent of the contender nodes, created on demand. */

@@ -15,7 +15,7 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, withRetry } from '#13-curator/retry-loop.js';
+import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { abortable, runWithLimits } from '#21-distributed-lock/support/run-with-limits.js';
 
 /** A reserved range of IDs, from `last` (exclusive) to `end` (inclusive). */

@@ -16,9 +16,9 @@
 
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import { formatAddress, type PeerRole, type QuorumServer } from '#14-leader-election/quorum-server.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import type { ServerId } from '#14-leader-election/server-id.js';
+import { formatAddress, type PeerRole, type QuorumServer } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { isLoopback, isWildcard } from '#runtime/network-error.js';
 
 /** Durable storage for configurations. Once a call returns, a power loss cannot undo it. */

@@ -1,5 +1,5 @@
 /** Runs a client workload in a closed loop, and prints its `Measurement`: `client-driver NAME PORT MILLISECONDS`. */
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type ClientWorkloadName, clientWorkloads, type Operation } from './client-workloads.js';
 import { Stopwatch } from './measurement.js';

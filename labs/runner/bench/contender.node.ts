@@ -1,5 +1,5 @@
 /** One column of a lab's benchmark: the servers of one implementation, and the build that its clients run. */
-import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import { waitForFirstSession } from '../../../bench/servers/first-session.node.js';
 import type { ServerBuild } from '../finale/build-server.node.js';
 

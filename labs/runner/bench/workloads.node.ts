@@ -1,7 +1,7 @@
 /** For each lab, the workload that spends its time in the lab's file. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { connect } from '#10-client-cnxn/connect.node.js';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { runLoad } from '../../../bench/load/run-load.node.js';
 import { timeFailover } from '../../../bench/servers/failover.node.js';
 import { workloads } from '../../../bench/workloads.js';

@@ -2,7 +2,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { type RunResult, runProgram } from '#testing/processes/child-process.node.js';
+import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 import { copyWorkspace, loadLabs, projectRoot } from '../project.node.js';
 
 const workspace = copyWorkspace(await loadLabs());

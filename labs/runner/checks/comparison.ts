@@ -7,7 +7,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { shrink } from '#testing/differential/shrink.js';
+import { shrink } from '#tests/differential/shrink.js';
 import { parseUnwritten } from '../grading/unwritten.js';
 import { type Attempt, Mismatch, SilentAttempt } from './attempt.js';
 import { consecutiveSeeds } from './seeds.js';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { InvariantViolation } from '#00-introduction/invariant.js';
 import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
-import { withOverrides } from '#29-zab/simulation/with-overrides.js';
 import { ENSEMBLE_DEFECTS } from '#simulator/cluster/ensemble/ensemble-defects.js';
 import type { RolesFactory } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import { createEnsemblePlan, type EnsembleFault } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { withOverrides } from '#simulator/cluster/ensemble/with-overrides.js';
 import { expectGuaranteesHold } from './ensemble-checks.js';
 import { SimulatedAttempt } from './simulated-attempt.js';
 

@@ -9,8 +9,8 @@
 import { InvariantViolation } from '#00-introduction/invariant.js';
 import { DiskError } from '#00-introduction/world.js';
 import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
-import { checkSessions } from '#29-zab/simulation/session-checker.js';
-import type { Violation } from '#29-zab/simulation/zab-checker.js';
+import { checkSessions } from '#simulator/checkers/session-checker.js';
+import type { Violation } from '#simulator/checkers/zab-checker.js';
 import { EnsembleFaultRun, type RolesFactory } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import {
   createEnsemblePlan,

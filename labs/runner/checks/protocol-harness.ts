@@ -5,7 +5,7 @@
 import type { Timer } from '#00-introduction/world.js';
 import type { NodeDependencies } from '#28-two-and-three-phase-commit/protocol-node.js';
 import { queueMacrotask } from '#simulator/world/macrotask.js';
-import { ManualClock } from '#testing/fixtures/processor-fixtures.js';
+import { ManualClock } from '#tests/fixtures/processor-fixtures.js';
 import { withDisplayName } from '../report/format-value.js';
 import type { Attempt } from './attempt.js';
 import { fingerprintOf } from './search.js';

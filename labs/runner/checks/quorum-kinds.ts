@@ -1,7 +1,7 @@
 /** Ensembles for the labs that count votes. In most of them, a quorum is not the same as a majority of the servers. */
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
-import { type ServerId, serverId } from '#14-leader-election/server-id.js';
+import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { withDisplayName } from '../report/format-value.js';
 
 export const sid = (id: number): ServerId => serverId(BigInt(id));

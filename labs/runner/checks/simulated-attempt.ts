@@ -1,8 +1,8 @@
 /** An attempt that runs servers in a simulation. Recorded steps and prints appear in the diagram, between the packets. */
 
-import type { ProtocolEntry } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import type { ElectionEntry } from '#simulator/cluster/election/election-transcript.js';
 import type { QuorumEntry } from '#simulator/cluster/ensemble/quorum-transcript.js';
+import type { ProtocolEntry } from '#simulator/cluster/protocols/simulated-nodes.js';
 import { SimulatedServer, type SimulatedServerOptions } from '#simulator/cluster/server/simulated-server.js';
 import { isPing, type PacketEntry, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';

@@ -129,7 +129,17 @@ class Search {
 const PROJECT_PATH =
   /(?:^|\/)(?:chapters[^/]*\/(?:\d\d-[^/]+|commands|runtime|security|simulator|testing)|\d\d-[^/]+\/(?:right|wrong)|labs[^/]*\/(?:bugs|runner))$/i;
 /** A student may use these names too, so they are skipped only in a whole project. */
-const PROJECT_DIRS = new Set(['bench', 'chapters', 'coverage', 'deploy', 'dist', 'scripts', 'site']);
+const PROJECT_DIRS = new Set([
+  'bench',
+  'chapters',
+  'coverage',
+  'deploy',
+  'dist',
+  'scripts',
+  'simulator',
+  'site',
+  'tests',
+]);
 
 function mayBeSource({ name, path }: FileEntry): boolean {
   if (NOT_AN_ANSWER.test(name) || /(?:^|\/)\d\d-[^/]+\/lab\.ts$/.test(path)) return false;

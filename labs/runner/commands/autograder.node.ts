@@ -36,7 +36,7 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
 
 const EXECUTABLE_MODE = 0o755;
 const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', ...RENAME_FILES];
-const PROJECT_DIRS = ['chapters', 'labs'];
+const PROJECT_DIRS = ['chapters', 'simulator', 'tests', 'labs'];
 export const ZIP_PROJECT_DIR = 'zoowalk';
 
 /** The seeds are stored outside the project directory, in which submissions run. */

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { zipSync } from 'fflate';
 import { afterAll, expect, test } from 'vitest';
-import { HANG_TIMEOUT_MS, type RunResult, runProgram } from '#testing/processes/child-process.node.js';
+import { HANG_TIMEOUT_MS, type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 import { copyWorkspace, ensureDir, findLab, loadLabs, readText } from '../project.node.js';
 
 const labs = await loadLabs();

@@ -1,8 +1,8 @@
 /** Runs the demos of labs 0, 10, 13, 15 and 33 with the reference as the learner's file. */
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { peers } from '#testing/peers/peers.node.js';
-import { runProgram } from '#testing/processes/child-process.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { runProgram } from '#tests/processes/child-process.node.js';
 import { copyWorkspace, findLab, loadLabs, projectRoot, readText } from '../project.node.js';
 
 async function runDemo(lab: string, cwd = projectRoot, nodeArgs: readonly string[] = []): Promise<string> {

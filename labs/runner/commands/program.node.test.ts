@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runProgram } from '#testing/processes/child-process.node.js';
+import { runProgram } from '#tests/processes/child-process.node.js';
 import { projectRoot } from '../project.node.js';
 
 const LIST_MODULES = `import('./labs/runner/commands/program.node.ts').then(() => {

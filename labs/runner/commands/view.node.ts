@@ -35,7 +35,7 @@ async function createPage(run: PlayedRun): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: [projectWorkspace.path('site', 'src', 'lab', 'player', 'page.tsx')],
     absWorkingDir: projectWorkspace.root,
-    alias: { '@chapters': './chapters' },
+    alias: { '@chapters': './chapters', '@simulator': './simulator' },
     // The site's own configuration extends one of its packages, which may not be installed.
     tsconfigRaw: { compilerOptions: { jsx: 'react-jsx' } },
     define: { 'process.env.NODE_ENV': '"production"' },

@@ -1,7 +1,7 @@
 /** Runs real servers built from learner files, in a copy of the project. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
-import { peers } from '#testing/peers/peers.node.js';
+import { peers } from '#tests/peers/peers.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs } from '../project.node.js';
 import { buildAndRun } from './build-and-run.node.js';
 import { buildServer } from './build-server.node.js';

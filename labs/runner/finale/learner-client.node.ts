@@ -4,7 +4,7 @@
  */
 import { createInterface } from 'node:readline';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
-import { connect } from '#10-client-cnxn/connect.js';
+import { connect } from '#10-client-cnxn/api/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';

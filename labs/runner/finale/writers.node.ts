@@ -3,11 +3,11 @@
  * clients, and the learner's.
  */
 
-import { spawnCurator } from '#testing/peers/curator.node.js';
-import { spawnKazoo } from '#testing/peers/kazoo.node.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { spawnZkCli } from '#testing/peers/zk-cli.node.js';
-import { type InteractiveProcess, spawnInteractive } from '#testing/processes/interactive-process.node.js';
+import { spawnCurator } from '#tests/peers/curator.node.js';
+import { spawnKazoo } from '#tests/peers/kazoo.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { spawnZkCli } from '#tests/peers/zk-cli.node.js';
+import { type InteractiveProcess, spawnInteractive } from '#tests/processes/interactive-process.node.js';
 import { findLearnerError } from './bisect.js';
 
 export class Writer implements AsyncDisposable {

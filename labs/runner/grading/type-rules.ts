@@ -11,7 +11,7 @@ export interface CheckedFiles {
   readonly root: string;
   readonly learnerFile: string;
   readonly starterFile: string;
-  /** The chapter files that import the lab's file, in the order in which their errors are reported. */
+  /** The files that import the lab's file, in the order in which their errors are reported. */
   readonly importers: readonly string[];
   /** The text of the learner's file. */
   readonly text: string;
@@ -50,8 +50,8 @@ const DOES_NOT_COMPILE = 'Your file does not compile';
 const CHAPTER_SPECIFIER =
   /^#(?:\d\d-[\w-]+|runtime|security|simulator|commands)\/(?:[\w-]+\/)*(?!.*\.node\.js$)[\w.-]+\.js$/;
 
-/** Whether a file in chapters/ can count as an importer. Tests do not. */
-export const isChapterSource = (path: string): boolean => /(?<!\.test|\.d)\.ts$/.test(path);
+/** The files that can count as importers, relative to the project's directory. Tests do not. */
+export const PROJECT_SOURCES = '{chapters,simulator,tests}/**/!(*.test|*.d).ts';
 
 /** @param specifier of the lab's file */
 export const isImporter = (text: string, specifier: string): boolean => text.includes(`'${specifier}'`);

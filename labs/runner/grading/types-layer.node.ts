@@ -2,16 +2,16 @@
  * The type check of the command line: applies type-rules.ts to the files on disk. Checking only the learner's file and its
  * importers takes a few seconds instead of ten, and less than one on a repeat.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { join } from 'node:path';
+import { globSync } from 'tinyglobby';
 import type TS from 'typescript';
 import type { Lab, Workspace } from '../project.node.js';
 import type { BlockingError } from './result.js';
 import {
   type CheckedFiles,
-  isChapterSource,
   isImporter,
+  PROJECT_SOURCES,
   rootFilesOf,
   type Span,
   type TypeProblem,
@@ -72,10 +72,8 @@ function withText(workspace: Workspace, lab: Lab, text: string): Omit<CheckedFil
 }
 
 function findImporters(workspace: Workspace, lab: Lab): string[] {
-  const chapters = workspace.path('chapters');
-  return (readdirSync(chapters, { recursive: true }) as string[])
-    .filter(isChapterSource)
-    .map((name) => join(chapters, name))
+  return globSync(PROJECT_SOURCES, { cwd: workspace.root })
+    .map((path) => workspace.path(path))
     .filter((path) => isImporter(readFileSync(path, 'utf8'), lab.specifier))
     .sort();
 }

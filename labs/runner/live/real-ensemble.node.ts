@@ -9,13 +9,13 @@
  *     console.log(zoo.lines().join('\n'));
  */
 
-import { connect } from '#10-client-cnxn/connect.js';
+import { connect } from '#10-client-cnxn/api/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
-import { peers } from '#testing/peers/peers.node.js';
-import { EnsembleUnderTest } from '#testing/processes/ensemble-under-test.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import { LiveDiagram } from './live-diagram.node.js';
 import { RECORDED_PORT, RecordingProxy } from './recording-proxy.node.js';
 

@@ -11,7 +11,8 @@ export const ADAPTERS: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Relative to the project root. */
-export const sourcePathOf = (module: string): string => ADAPTERS.get(module) ?? `chapters/${module}.ts`;
+export const sourcePathOf = (module: string): string =>
+  ADAPTERS.get(module) ?? (module.startsWith('simulator/') ? `${module}.ts` : `chapters/${module}.ts`);
 
 export const importedModules = (text: string): string[] =>
   Array.from(text.matchAll(/['"]#([\w./-]+)\.js['"]/g), ([, module]) => module as string);

@@ -15,7 +15,7 @@ export const RENAME_FILES: readonly string[] = RELEASES.map(
 type Names = Readonly<Record<string, string | null>>;
 
 export interface ModuleRenames {
-  /** The module's new path under chapters/, without the extension. */
+  /** The module's new name, as in its `#` specifier. */
   readonly movedTo?: string;
   /** Top-level declarations: `"Old": "New"`, or `"Old": "other/module#New"` if it moved to another module. */
   readonly names?: Names;

@@ -1,8 +1,8 @@
 /** Reads the state of each kind of simulation with the views of the book's player. */
 import type { Zxid } from '#06-network-protocol/ids.js';
-import { SimulatedNodes } from '#28-two-and-three-phase-commit/simulation/simulated-nodes.js';
 import { SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { SimulatedNodes } from '#simulator/cluster/protocols/simulated-nodes.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { serverFrame } from '#simulator/player/election-run.js';
 import { memberFrame } from '#simulator/player/ensemble-run.js';

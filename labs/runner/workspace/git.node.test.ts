@@ -4,7 +4,7 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { runProgram } from '#testing/processes/child-process.node.js';
+import { runProgram } from '#tests/processes/child-process.node.js';
 import { commandLine } from '../../../scripts/programs.node.js';
 import { ensureDir, loadLabs, projectWorkspace, Workspace } from '../project.node.js';
 import { displayPath, ensureLearnerFile, reset } from './learner-file.node.js';

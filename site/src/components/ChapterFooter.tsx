@@ -10,7 +10,7 @@ interface Props {
 
 /** Lists a chapter's files, with links to its labs and facts. */
 export default function ChapterFooter({ 'data-foot': json }: Props): ReactNode {
-  const { files, testCount, facts, labs } = JSON.parse(json) as ChapterFooterData;
+  const { files, facts, labs } = JSON.parse(json) as ChapterFooterData;
   const hasCounterparts = files.some(({ apache }) => apache.length > 0);
   return (
     <>
@@ -25,7 +25,6 @@ export default function ChapterFooter({ 'data-foot': json }: Props): ReactNode {
             Apache ZooKeeper's behavior is documented in <Link to={facts.href}>{facts.rows} facts</Link>.{' '}
           </>
         )}
-        {testCount > 0 && `The chapter has ${testCount} test ${testCount === 1 ? 'file' : 'files'}.`}
       </p>
       {files.length > 0 && (
         <Table>

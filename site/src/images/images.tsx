@@ -2,7 +2,7 @@
 import '@fontsource-variable/source-serif-4/wght.css';
 import '@fontsource-variable/source-sans-3/wght.css';
 import '../css/palette.css';
-import type { StoryStep } from '@chapters/simulator/player/story/story.js';
+import type { StoryStep } from '@simulator/player/story/story.js';
 import type { ReactNode } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { STORY_SEED } from '../../stories';

@@ -1,5 +1,5 @@
 /** The first step of the landing page's story, for the server to render. A test keeps it equal to the run's. */
-import type { Card, Link, StoryStep } from '@chapters/simulator/player/story/story.js';
+import type { Card, Link, StoryStep } from '@simulator/player/story/story.js';
 
 export const SCENARIO: string = 'steady-writes';
 export const SEED: number = 7;

@@ -1,6 +1,6 @@
 /** Plays the landing page's scenario in a loop, and applies the reader's actions at the step that is shown. */
-import type { EnsembleAction } from '@chapters/simulator/player/ensemble-run.js';
-import type { Card, StoryStep } from '@chapters/simulator/player/story/story.js';
+import type { EnsembleAction } from '@simulator/player/ensemble-run.js';
+import type { Card, StoryStep } from '@simulator/player/story/story.js';
 import { useEffect, useState } from 'react';
 import { usePlayTimer } from '../components/play-timer';
 import { firstStepFrom, readingTimeMs } from '../components/simulation/story/use-story';

@@ -1,8 +1,8 @@
-import { linkedScenario } from '@chapters/simulator/player/run-link.js';
 import Link from '@docusaurus/Link';
 import { useLocation } from '@docusaurus/router';
 import { usePluginData } from '@docusaurus/useGlobalData';
 import useIsBrowser from '@docusaurus/useIsBrowser';
+import { linkedScenario } from '@simulator/player/run-link.js';
 import Layout from '@theme/Layout';
 import clsx from 'clsx';
 import type { ReactNode } from 'react';

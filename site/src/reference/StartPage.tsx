@@ -1,7 +1,7 @@
-import { linkedScenario } from '@chapters/simulator/player/run-link.js';
 import Link from '@docusaurus/Link';
 import { useHistory } from '@docusaurus/router';
 import useBaseUrl from '@docusaurus/useBaseUrl';
+import { linkedScenario } from '@simulator/player/run-link.js';
 import Layout from '@theme/Layout';
 import { type ReactNode, useEffect } from 'react';
 import type { ContentsData } from '../../plugins/reference-pages';

@@ -13,7 +13,7 @@ import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, type TxnBody } from '#06-network-protocol/txn.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
-import { toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
+import { toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { describeUnreadTail, type RawLogEntry, readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { printable } from '#runtime/printable.js';

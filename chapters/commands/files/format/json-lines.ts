@@ -4,8 +4,8 @@ import { opCodeName } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/txn.js';
 import { formatHex, formatIsoTime } from '#20-data-files/dump/format-record.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
+import { toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
-import { toUnreadableTxnError } from '#20-data-files/txn-log-error.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 

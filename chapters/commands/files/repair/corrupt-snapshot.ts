@@ -4,7 +4,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import type { Disk } from '#00-introduction/world.js';
-import { parentPath } from '#01-data-model/node-path.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import { ArchiveError, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { FileHeader } from '#05-jute/records/persistence.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';

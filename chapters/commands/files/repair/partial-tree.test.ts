@@ -10,7 +10,7 @@ import type { Transaction } from '#06-network-protocol/txn.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { readPartialTree } from '#commands/files/repair/partial-tree.js';
-import { applyAll, DataDirFixture } from '#testing/fixtures/data-dir-fixture.js';
+import { applyAll, DataDirFixture } from '#tests/fixtures/data-dir-fixture.js';
 
 const log = bufferSource('log.1', readFileSync(new URL('../../../20-data-files/golden/log.1', import.meta.url)));
 const LOGGED = [...readTxnLog(log)].map(({ transaction }) => transaction);

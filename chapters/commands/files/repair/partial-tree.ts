@@ -6,8 +6,8 @@
 import { DataNode } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { AdHash, nodeDigest, type ZxidDigest } from '#01-data-model/digest/tree-digest.js';
-import { parentPath } from '#01-data-model/node-path.js';
-import { RESERVED_PATHS } from '#01-data-model/reserved-paths.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
+import { RESERVED_PATHS } from '#01-data-model/znode/reserved-paths.js';
 import { OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
 import { NO_SESSION, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';

@@ -10,7 +10,7 @@ import { formatLogName, formatSnapshotName } from '#20-data-files/file-names.js'
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { MAX_STORED_BYTES, txnLogHeader } from '#20-data-files/txn-log-format.js';
-import { DataFiles } from '#32-storage/data-files.js';
+import { DataFiles } from '#32-storage/database/data-files.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';
 import { ensureDirectory } from '#32-storage/startup/data-directories.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';

@@ -4,7 +4,7 @@
  * @apache server.SnapshotComparer
  */
 
-import { parentPath } from '#01-data-model/node-path.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import { printable } from '#runtime/printable.js';
 
 export interface SizeThresholds {

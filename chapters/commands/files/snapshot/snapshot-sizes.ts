@@ -1,5 +1,5 @@
 /** Computes the node counts and data sizes of a snapshot's subtrees, without keeping the data in memory. */
-import { parentPath } from '#01-data-model/node-path.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { ContentError, readSnapshot } from '#20-data-files/snapshot-reader.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';

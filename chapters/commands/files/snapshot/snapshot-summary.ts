@@ -4,7 +4,7 @@
  * @apache server.SnapshotRecursiveSummary, server.SnapshotFormatter
  */
 
-import { nodeName } from '#01-data-model/node-path.js';
+import { nodeName } from '#01-data-model/znode/node-path.js';
 import { type SizedNode, walkSizes } from '#commands/files/snapshot/snapshot-sizes.js';
 import { printable } from '#runtime/printable.js';
 

@@ -1,5 +1,5 @@
 /** Reads the nodes of a snapshot in depth-first or breadth-first order, in bounded memory, using an external sort. */
-import { parentPath } from '#01-data-model/node-path.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
 import { formatQuoted } from '#20-data-files/dump/format-record.js';
 import { FilesError } from '#commands/files/command-context.node.js';
 import { withSource } from '#commands/files/file-source.node.js';

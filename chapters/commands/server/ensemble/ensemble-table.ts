@@ -1,6 +1,6 @@
 /** Formats the status table of a local ensemble, with one row per server. */
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
-import type { MemberStatus } from '#08-cluster-startup/member-status.js';
+import type { MemberStatus } from '#08-cluster-startup/status/member-status.js';
 import type { MemberState } from '#commands/server/status.js';
 
 export interface MemberRow {

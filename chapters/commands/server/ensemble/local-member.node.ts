@@ -4,7 +4,7 @@ import { appendFileSync, closeSync, existsSync, openSync, readFileSync } from 'n
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import type { MemberCommand, MemberStatus } from '#08-cluster-startup/member-status.js';
+import type { MemberCommand, MemberStatus } from '#08-cluster-startup/status/member-status.js';
 import { executableVersion } from '#commands/build-info.node.js';
 import type { MemberLayout } from '#commands/server/ensemble/ensemble-layout.node.js';
 

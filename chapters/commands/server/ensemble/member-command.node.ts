@@ -11,15 +11,15 @@ import { type ConfigFile, decodeConfigFile, parseConfigFile } from '#07-standalo
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { settings } from '#07-standalone-startup/config/server-settings.js';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
-import type { MemberCommand, MemberStatus } from '#08-cluster-startup/member-status.js';
 import { serversOf } from '#08-cluster-startup/network/members-only-network.node.js';
 import { createClientNetworks, createQuorumNetwork } from '#08-cluster-startup/network/secure-networks.node.js';
 import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
+import type { MemberCommand, MemberStatus } from '#08-cluster-startup/status/member-status.js';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
-import { processView } from '#26-monitoring/process-view.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
+import { processView } from '#26-monitoring/sources/process-view.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
 import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
 import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';

@@ -1,4 +1,4 @@
-import { operationUsages, parseOperation } from '@chapters/simulator/player/operation-parser.js';
+import { operationUsages, parseOperation } from '@simulator/player/operation-parser.js';
 import { type FormEvent, type ReactNode, useId, useState } from 'react';
 import styles from './styles.module.css';
 

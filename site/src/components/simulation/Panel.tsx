@@ -1,6 +1,6 @@
 /** A simulation of any kind. It tells the run as a story, and plays its packets on request. */
-import type { RunLink } from '@chapters/simulator/player/run-link.js';
-import type { Link } from '@chapters/simulator/player/story/story.js';
+import type { RunLink } from '@simulator/player/run-link.js';
+import type { Link } from '@simulator/player/story/story.js';
 import { lazy, type ReactNode, type RefObject, Suspense, useEffect, useId, useRef, useState } from 'react';
 import Faults from './Faults';
 import Footer from './Footer';

@@ -1,5 +1,5 @@
-import type { DiagramEntry } from '@chapters/simulator/player/diagram-entries.js';
-import type { Lane } from '@chapters/simulator/player/views/lanes.js';
+import type { DiagramEntry } from '@simulator/player/diagram-entries.js';
+import type { Lane } from '@simulator/player/views/lanes.js';
 import clsx from 'clsx';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { type Arrow, type Diagram, type LayoutOptions, layOutDiagram, type Note } from './layout';

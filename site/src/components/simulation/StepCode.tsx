@@ -1,7 +1,8 @@
 /** Names the function that handled the selected step and its counterpart in Apache ZooKeeper, and shows its code. */
-import type { NoHandlerReason } from '@chapters/simulator/player/handlers/step.js';
-import { type StepHandler, stepHandlers } from '@chapters/simulator/player/handlers/step-handlers.js';
+
 import Link from '@docusaurus/Link';
+import type { NoHandlerReason } from '@simulator/player/handlers/step.js';
+import { type StepHandler, stepHandlers } from '@simulator/player/handlers/step-handlers.js';
 import { type ReactNode, useEffect, useLayoutEffect, useRef, useState } from 'react';
 import type { FunctionCode, StepCodeData } from '../../../generate/step-code';
 import { download } from '../../download';

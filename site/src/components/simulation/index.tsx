@@ -1,5 +1,5 @@
-import { linkedScenario } from '@chapters/simulator/player/run-link.js';
 import BrowserOnly from '@docusaurus/BrowserOnly';
+import { linkedScenario } from '@simulator/player/run-link.js';
 import clsx from 'clsx';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
 import type { PanelProps } from './Panel';

@@ -2,7 +2,7 @@
  * Lays out a sequence diagram for the events up to a given time. Rows are spaced by event order rather than elapsed
  * time, so that fast exchanges stay readable. Long gaps get a label.
  */
-import type { DiagramEntry, DiagramMessage, DiagramNote } from '@chapters/simulator/player/diagram-entries.js';
+import type { DiagramEntry, DiagramMessage, DiagramNote } from '@simulator/player/diagram-entries.js';
 
 export interface Diagram {
   readonly widthPx: number;

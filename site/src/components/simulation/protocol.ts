@@ -1,5 +1,5 @@
 /** The messages exchanged between the page and a simulation worker. */
-import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
+import type { RunOptions } from '@simulator/player/stepped-run.js';
 import type { RunView, ScenarioKind } from './requests';
 
 export type WorkerRequest = { readonly id: number; readonly world: ScenarioKind; readonly scenario: string } & (

@@ -2,22 +2,22 @@
  * Answers the page's requests for runs. It runs in a Web Worker, because a run disables the global clock and
  * randomness, which would break the page.
  */
-import { type ElectionAction, ElectionRun } from '@chapters/simulator/player/election-run.js';
-import { electionScenarios } from '@chapters/simulator/player/election-scenarios.js';
-import { type EnsembleAction, EnsembleRun } from '@chapters/simulator/player/ensemble-run.js';
-import { ensembleScenarios } from '@chapters/simulator/player/ensemble-scenarios.js';
-import { type ProtocolAction, ProtocolRun } from '@chapters/simulator/player/protocol-run.js';
-import { protocolScenarios } from '@chapters/simulator/player/protocol-scenarios.js';
-import { ScenarioRun } from '@chapters/simulator/player/scenario-run.js';
-import type { Action } from '@chapters/simulator/player/server-actions.js';
-import { scenarios } from '@chapters/simulator/player/server-scenarios.js';
-import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
-import { tellElection } from '@chapters/simulator/player/story/election/narrator.js';
-import { ensembleNarrator } from '@chapters/simulator/player/story/ensemble/narrator.js';
-import { tellProtocol } from '@chapters/simulator/player/story/protocol/narrator.js';
-import { standaloneNarrator } from '@chapters/simulator/player/story/standalone/narrator.js';
-import type { Story } from '@chapters/simulator/player/story/story.js';
-import { tellStory } from '@chapters/simulator/player/story/tell-story.js';
+import { type ElectionAction, ElectionRun } from '@simulator/player/election-run.js';
+import { electionScenarios } from '@simulator/player/election-scenarios.js';
+import { type EnsembleAction, EnsembleRun } from '@simulator/player/ensemble-run.js';
+import { ensembleScenarios } from '@simulator/player/ensemble-scenarios.js';
+import { type ProtocolAction, ProtocolRun } from '@simulator/player/protocol-run.js';
+import { protocolScenarios } from '@simulator/player/protocol-scenarios.js';
+import { ScenarioRun } from '@simulator/player/scenario-run.js';
+import type { Action } from '@simulator/player/server-actions.js';
+import { scenarios } from '@simulator/player/server-scenarios.js';
+import type { RunOptions } from '@simulator/player/stepped-run.js';
+import { tellElection } from '@simulator/player/story/election/narrator.js';
+import { ensembleNarrator } from '@simulator/player/story/ensemble/narrator.js';
+import { tellProtocol } from '@simulator/player/story/protocol/narrator.js';
+import { standaloneNarrator } from '@simulator/player/story/standalone/narrator.js';
+import type { Story } from '@simulator/player/story/story.js';
+import { tellStory } from '@simulator/player/story/tell-story.js';
 import type { WorkerRequest, WorkerResponse } from './protocol';
 
 let queue: Promise<unknown> = Promise.resolve();

@@ -1,11 +1,5 @@
 /** Keeps a run in the page's URL, and restores it from there. */
-import {
-  linkedScenario,
-  type RunLink,
-  RunLinkError,
-  readRunLink,
-  writeRunLink,
-} from '@chapters/simulator/player/run-link.js';
+import { linkedScenario, type RunLink, RunLinkError, readRunLink, writeRunLink } from '@simulator/player/run-link.js';
 import { useEffect, useState } from 'react';
 
 /** Browsers limit how often a page may change its URL, and dragging the slider would exceed that. */

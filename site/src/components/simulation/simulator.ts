@@ -1,5 +1,5 @@
 /** The page's client for a simulation worker, which starts on first use. */
-import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
+import type { RunOptions } from '@simulator/player/stepped-run.js';
 import { createContext } from 'react';
 import type { WorkerRequest, WorkerResponse } from './protocol';
 import type { RunView, ScenarioKind } from './requests';

@@ -1,9 +1,9 @@
 /** A React hook that has the worker compute a run, and recompute it when the reader changes its inputs. */
-import type { ElectionAction } from '@chapters/simulator/player/election-run.js';
-import type { EnsembleAction } from '@chapters/simulator/player/ensemble-run.js';
-import type { ProtocolAction } from '@chapters/simulator/player/protocol-run.js';
-import type { Action as StandaloneAction } from '@chapters/simulator/player/server-actions.js';
-import type { RunOptions } from '@chapters/simulator/player/stepped-run.js';
+import type { ElectionAction } from '@simulator/player/election-run.js';
+import type { EnsembleAction } from '@simulator/player/ensemble-run.js';
+import type { ProtocolAction } from '@simulator/player/protocol-run.js';
+import type { Action as StandaloneAction } from '@simulator/player/server-actions.js';
+import type { RunOptions } from '@simulator/player/stepped-run.js';
 import { useCallback, useContext, useRef, useState } from 'react';
 import type { RunView, ScenarioKind } from './requests';
 import { SimulatorContext } from './simulator';

@@ -1,5 +1,5 @@
-import type { DiagramEntry } from '@chapters/simulator/player/diagram-entries.js';
-import type { Lane } from '@chapters/simulator/player/views/lanes.js';
+import type { DiagramEntry } from '@simulator/player/diagram-entries.js';
+import type { Lane } from '@simulator/player/views/lanes.js';
 import { type ReactNode, useMemo, useState } from 'react';
 import type { RecordedStep, Recording, RunState } from '../../../../labs/runner/player/recording';
 import SequenceDiagram from '../../components/simulation/SequenceDiagram';

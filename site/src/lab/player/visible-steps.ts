@@ -1,5 +1,5 @@
 /** Selects the steps of a recording that the player shows. */
-import type { DiagramEntry } from '@chapters/simulator/player/diagram-entries.js';
+import type { DiagramEntry } from '@simulator/player/diagram-entries.js';
 import type { RecordedStep } from '../../../../labs/runner/player/recording';
 
 /** The first is the default. */

@@ -4,7 +4,6 @@ import ts from 'typescript';
 import {
   type CheckedFiles,
   diagnosticsOf,
-  isChapterSource,
   isImporter,
   rootFilesOf,
   type TypeProblem,
@@ -28,7 +27,7 @@ export class LabLanguageService implements TypeQueries {
     const { [`/chapters/${folder}/${file}`]: reference = '', ...others } = project;
     const specifier = `#${folder}/${file.replace(/\.ts$/, '.js')}`;
     const importers = Object.entries(others)
-      .filter(([path, text]) => path.startsWith('/chapters/') && isChapterSource(path) && isImporter(text, specifier))
+      .filter(([path, text]) => !path.startsWith('/labs/') && isImporter(text, specifier))
       .map(([path]) => path)
       .sort();
     const [learnerFile, starterFile] = [`/labs/${folder}/${file}`, `/labs/${folder}/starter/${file}`];

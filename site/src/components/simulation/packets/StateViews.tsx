@@ -1,7 +1,7 @@
 /** The state of a run at one frame: one view that is always visible, and tabs beside it. */
-import type { EnsembleFrame } from '@chapters/simulator/player/ensemble-run.js';
-import type { ProtocolFrame } from '@chapters/simulator/player/protocol-run.js';
-import type { Frame } from '@chapters/simulator/player/scenario-run.js';
+import type { EnsembleFrame } from '@simulator/player/ensemble-run.js';
+import type { ProtocolFrame } from '@simulator/player/protocol-run.js';
+import type { Frame } from '@simulator/player/scenario-run.js';
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import styles from '../styles.module.css';

@@ -1,5 +1,5 @@
 /** The packets of one step of a story, and the code that handled the selected one. */
-import { captionEntry } from '@chapters/simulator/player/captions/captions.js';
+import { captionEntry } from '@simulator/player/captions/captions.js';
 import { type ReactNode, useState } from 'react';
 import SequenceDiagram from '../SequenceDiagram';
 import StepCode from '../StepCode';

@@ -5,8 +5,8 @@ import {
   fromEnsembleEntry,
   fromProtocolEntry,
   fromServerEntry,
-} from '@chapters/simulator/player/diagram-entries.js';
-import { electionLane, type Lane, memberLane } from '@chapters/simulator/player/views/lanes.js';
+} from '@simulator/player/diagram-entries.js';
+import { electionLane, type Lane, memberLane } from '@simulator/player/views/lanes.js';
 import type { Run } from '../use-run';
 
 export interface RunDiagram {

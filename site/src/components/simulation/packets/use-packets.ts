@@ -1,5 +1,5 @@
 /** A React hook that steps through a run frame by frame, plays it, and applies the reader's actions. */
-import { type Caption, captionEntry, captionStep } from '@chapters/simulator/player/captions/captions.js';
+import { type Caption, captionEntry, captionStep } from '@simulator/player/captions/captions.js';
 import { useState } from 'react';
 import { usePlayTimer } from '../../play-timer';
 import { type Action, type Inputs, type Run, type RunLoader, withAction } from '../use-run';

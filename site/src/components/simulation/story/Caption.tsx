@@ -1,5 +1,5 @@
 /** The caption of a story's step. Like the picture, the server can render it. */
-import type { StoryStep } from '@chapters/simulator/player/story/story.js';
+import type { StoryStep } from '@simulator/player/story/story.js';
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import styles from './caption.module.css';

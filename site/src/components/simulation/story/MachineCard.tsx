@@ -1,4 +1,4 @@
-import type { Card } from '@chapters/simulator/player/story/story.js';
+import type { Card } from '@simulator/player/story/story.js';
 import clsx from 'clsx';
 import type { CSSProperties, ReactNode } from 'react';
 import styles from './picture.module.css';

@@ -1,5 +1,5 @@
 /** Draws one step of a story. It needs no effects and no simulator, so the server can render it. */
-import type { Card, Link, StoryStep } from '@chapters/simulator/player/story/story.js';
+import type { Card, Link, StoryStep } from '@simulator/player/story/story.js';
 import clsx from 'clsx';
 import { type CSSProperties, type KeyboardEvent, type ReactNode, useMemo } from 'react';
 import { type Box, distance, type Path, type Point, pointAt, WIDTH } from './geometry';

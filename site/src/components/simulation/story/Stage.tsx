@@ -1,5 +1,5 @@
 /** A story's picture, caption and controls. They fit on a phone's screen together. */
-import type { Link } from '@chapters/simulator/player/story/story.js';
+import type { Link } from '@simulator/player/story/story.js';
 import clsx from 'clsx';
 import type { KeyboardEvent, ReactNode } from 'react';
 import buttons from '../styles.module.css';

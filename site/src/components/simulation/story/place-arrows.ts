@@ -1,5 +1,5 @@
 /** Routes the links and arrows of one step, and finds a free place for each arrow's label. */
-import type { Arrow, Link } from '@chapters/simulator/player/story/story.js';
+import type { Arrow, Link } from '@simulator/player/story/story.js';
 import {
   type Box,
   contains,

@@ -1,5 +1,5 @@
 /** Gives each machine one place and size for a whole story, so that nothing jumps from step to step. */
-import type { Card, StoryStep } from '@chapters/simulator/player/story/story.js';
+import type { Card, StoryStep } from '@simulator/player/story/story.js';
 import { type Box, countHidden, estimateWidth, lengthOf, overlapArea, pathBetween, WIDTH } from './geometry';
 
 export interface CardBox extends Box {

@@ -1,5 +1,5 @@
 /** A React hook that steps through the story of a run, plays it, and applies the reader's actions. */
-import type { StoryStep } from '@chapters/simulator/player/story/story.js';
+import type { StoryStep } from '@simulator/player/story/story.js';
 import { useEffect, useState } from 'react';
 import { usePlayTimer } from '../../play-timer';
 import type { ScenarioKind } from '../requests';

@@ -1,4 +1,4 @@
-import type { ExpiryView } from '@chapters/simulator/player/views/server-view.js';
+import type { ExpiryView } from '@simulator/player/views/server-view.js';
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import panelStyles from '../styles.module.css';

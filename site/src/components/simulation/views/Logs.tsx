@@ -1,6 +1,6 @@
 import { hex, type Zxid } from '@chapters/06-network-protocol/ids.js';
-import type { Lane } from '@chapters/simulator/player/views/lanes.js';
-import type { LogCell, LogsView } from '@chapters/simulator/player/views/log-view.js';
+import type { Lane } from '@simulator/player/views/lanes.js';
+import type { LogCell, LogsView } from '@simulator/player/views/log-view.js';
 import clsx from 'clsx';
 import { type ReactNode, useEffect, useRef } from 'react';
 import panelStyles from '../styles.module.css';

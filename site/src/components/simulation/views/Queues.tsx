@@ -1,5 +1,5 @@
-import { listNames } from '@chapters/simulator/player/captions/phrases.js';
-import type { QueueView } from '@chapters/simulator/player/views/queue-view.js';
+import { listNames } from '@simulator/player/captions/phrases.js';
+import type { QueueView } from '@simulator/player/views/queue-view.js';
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import panelStyles from '../styles.module.css';

@@ -1,8 +1,8 @@
-import { displayName } from '@chapters/simulator/player/captions/phrases.js';
-import type { DiagramEntry } from '@chapters/simulator/player/diagram-entries.js';
-import type { LinkAction } from '@chapters/simulator/player/links.js';
-import type { BaseFrame } from '@chapters/simulator/player/stepped-run.js';
-import type { Lane } from '@chapters/simulator/player/views/lanes.js';
+import { displayName } from '@simulator/player/captions/phrases.js';
+import type { DiagramEntry } from '@simulator/player/diagram-entries.js';
+import type { LinkAction } from '@simulator/player/links.js';
+import type { BaseFrame } from '@simulator/player/stepped-run.js';
+import type { Lane } from '@simulator/player/views/lanes.js';
 import clsx from 'clsx';
 import type { CSSProperties, ReactNode } from 'react';
 import panelStyles from '../styles.module.css';

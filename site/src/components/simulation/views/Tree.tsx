@@ -1,5 +1,5 @@
-import { listNames } from '@chapters/simulator/player/captions/phrases.js';
-import type { ServerView, WatchView, ZnodeView } from '@chapters/simulator/player/views/server-view.js';
+import { listNames } from '@simulator/player/captions/phrases.js';
+import type { ServerView, WatchView, ZnodeView } from '@simulator/player/views/server-view.js';
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import panelStyles from '../styles.module.css';

@@ -1,4 +1,4 @@
-import type { ServerFrame } from '@chapters/simulator/player/election-run.js';
+import type { ServerFrame } from '@simulator/player/election-run.js';
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import panelStyles from '../styles.module.css';

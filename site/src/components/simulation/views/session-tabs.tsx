@@ -1,6 +1,6 @@
 /** The tabs that a standalone server and an ensemble have in common. */
-import { findQueuePaths, viewQueue } from '@chapters/simulator/player/views/queue-view.js';
-import type { ServerView } from '@chapters/simulator/player/views/server-view.js';
+import { findQueuePaths, viewQueue } from '@simulator/player/views/queue-view.js';
+import type { ServerView } from '@simulator/player/views/server-view.js';
 import type { Tab } from '../Tabs';
 import Buckets from './Buckets';
 import Queues from './Queues';

@@ -1,7 +1,7 @@
 /** Places the machines of a network, and the messages that are in flight between them. */
 
-import type { DiagramEntry, DiagramMessage } from '@chapters/simulator/player/diagram-entries.js';
-import type { BaseFrame } from '@chapters/simulator/player/stepped-run.js';
+import type { DiagramEntry, DiagramMessage } from '@simulator/player/diagram-entries.js';
+import type { BaseFrame } from '@simulator/player/stepped-run.js';
 
 export interface Point {
   readonly x: number;

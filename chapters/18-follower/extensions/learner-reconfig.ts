@@ -1,0 +1,189 @@
+/**
+ * A learner's side of dynamic reconfiguration. These packets change its configuration, besides their usual effect:
+ *
+ *     PROPOSAL of a reconfig      proposes the new configuration, which is persisted before the transaction is logged
+ *     COMMITANDACTIVATE           activates it, and names the next leader
+ *     INFORMANDACTIVATE           both steps at once, for an observer
+ *     NEWLEADER                   proposes the leader's latest configuration, which is persisted before the ACK
+ *     UPTODATE                    activates that one, unless it is a reconfig that is still waiting for its commit
+ *
+ * A plain COMMIT activates nothing by itself. A prospective leader sends one for every transaction in its log, before a
+ * joint quorum has acknowledged NEWLEADER.
+ *
+ * @apache server.quorum.Learner#syncWithLeader, server.quorum.Follower#processPacket, server.quorum.QuorumPeer#processReconfig
+ */
+import type { Zxid } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { decodeTransaction, isReconfigTxn } from '#06-network-protocol/txn.js';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import { parseQuorum } from '#14-leader-election/quorum-config.js';
+import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
+import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
+import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import { hasSameQuorumAddresses } from '#25-production-ensemble/membership.js';
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
+import { epochOf } from '#29-zab/epochs.js';
+import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import {
+  type CommitAndActivatePacket,
+  type CommitPacket,
+  epochZxid,
+  type InformAndActivatePacket,
+  type InformPacket,
+  type LeaderPacket,
+  type NewLeaderPacket,
+  PacketType,
+  type ProposalPacket,
+} from '#29-zab/quorum-packets.js';
+import type { LoggedTxn } from '#32-storage/committed-log.js';
+
+/** One instance per connection to a leader. */
+export class LearnerReconfig {
+  /** The leader under the committed configuration, if the packet that activated it named one. */
+  designatedLeaderId: ServerId | null = null;
+  private readonly member: EnsembleMember;
+  private readonly leaderId: ServerId;
+  /** This server's role when it connected. */
+  private readonly role: PeerRole;
+  /** What NEWLEADER carried. */
+  private newLeader: { readonly configuration: QuorumVerifier; readonly isFromCurrentEpoch: boolean } | null = null;
+  /** The last reconfig with a plain COMMIT. A later one proves that it is committed, because a leader allows only one at a time. */
+  private inherited: QuorumVerifier | null = null;
+  private isSnapshot = false;
+  /** A proposal that the leader lacks. It stays pending for as long as this server's old log may survive a crash. */
+  private withdrawn: QuorumVerifier | null = null;
+  /** The committed configuration at the last `checkConfiguration`. */
+  private knownConfiguration: QuorumVerifier;
+
+  constructor(member: EnsembleMember, leaderId: ServerId) {
+    this.member = member;
+    this.leaderId = leaderId;
+    this.role = member.membership.roleOf(member.id);
+    this.knownConfiguration = member.membership.committed;
+  }
+
+  /** Call this with every packet of the synchronization phase, before the packet is processed. @throws {ChannelError} */
+  onSyncPacket(packet: LeaderPacket): void {
+    switch (packet.type) {
+      case PacketType.proposal:
+        this.onProposal(packet);
+        return;
+      case PacketType.commit:
+      case PacketType.commitAndActivate:
+        this.onCommit(packet);
+        return;
+      case PacketType.inform:
+      case PacketType.informAndActivate:
+        this.onInform(packet);
+        return;
+      case PacketType.snap:
+        this.isSnapshot = true;
+        return;
+      case PacketType.newLeader:
+        this.onNewLeader(packet);
+        return;
+      case PacketType.upToDate:
+        this.onUpToDate();
+        return;
+      default:
+        packet.type satisfies (typeof PacketType)['leaderInfo' | 'diff' | 'trunc' | 'ping' | 'revalidate' | 'sync'];
+    }
+  }
+
+  /** @throws {ChannelError} if the configuration cannot be parsed */
+  onProposal({ txn }: Pick<ProposalPacket, 'txn'>): void {
+    const { membership } = this.member;
+    const configuration = this.configurationIn(txn);
+    if (configuration === null) return;
+    this.activateInherited();
+    // Synchronization may replay a reconfig that this server has already superseded.
+    if (configuration.version > membership.latest.version) membership.propose(configuration);
+  }
+
+  onCommit(packet: CommitPacket | CommitAndActivatePacket): void {
+    const { proposed } = this.member.membership;
+    if (proposed?.version !== packet.zxid) return;
+    if (packet.type === PacketType.commitAndActivate) this.activate(proposed, packet.designatedLeaderId);
+    else this.inherited = proposed;
+  }
+
+  /** @throws {ChannelError} if the configuration cannot be parsed */
+  onInform(packet: InformPacket | InformAndActivatePacket): void {
+    if (packet.type === PacketType.inform) {
+      this.onProposal(packet);
+      this.onCommit({ type: PacketType.commit, zxid: packet.txn.zxid });
+      return;
+    }
+    const configuration = this.configurationIn(packet.txn);
+    if (configuration !== null) this.activate(configuration, packet.designatedLeaderId);
+  }
+
+  /** @throws {ChannelError} if a new configuration has changed the leader or this server's role, so that it must reconnect */
+  checkConfiguration(): void {
+    const { knownConfiguration, leaderId } = this;
+    const { id, membership, designateLeader } = this.member;
+    const { committed } = membership;
+    if (committed === knownConfiguration) return;
+    this.knownConfiguration = committed;
+    const isLeaderUnchanged =
+      committed.votingMembers.has(leaderId) && hasSameQuorumAddresses(leaderId, knownConfiguration, committed);
+    const nextLeaderId = this.designatedLeaderId ?? (isLeaderUnchanged ? leaderId : null);
+    if (nextLeaderId === leaderId && membership.roleOf(id) === this.role) return;
+    if (nextLeaderId !== null) designateLeader(nextLeaderId);
+    const nextStep =
+      nextLeaderId === null ? 'starts an election' : `restarts its role with server ${nextLeaderId} as leader`;
+    throw new ChannelError(`reconfigured the ensemble, so this server ${nextStep}`);
+  }
+
+  private onNewLeader({ configuration: text, epoch }: NewLeaderPacket): void {
+    const { membership, quorumSettings } = this.member;
+    if (text === null || !quorumSettings.reconfigEnabled) return;
+    const configuration = this.parseConfiguration(text);
+    // A configuration's version is the zxid of its reconfig.
+    const isFromCurrentEpoch =
+      configuration.version > epochZxid(epoch) && epochOf(configuration.version as Zxid) === epoch;
+    if (isFromCurrentEpoch) this.activateInherited();
+    if (this.isSnapshot && configuration.version <= membership.version) this.withdrawn = membership.proposed;
+    else membership.propose(configuration);
+    this.newLeader = { configuration, isFromCurrentEpoch };
+  }
+
+  private onUpToDate(): void {
+    if (this.newLeader === null) return;
+    const { membership, database } = this.member;
+    const { configuration, isFromCurrentEpoch } = this.newLeader;
+    if (this.withdrawn !== null && this.withdrawn === membership.proposed) membership.propose(configuration);
+    // A reconfig that this leader proposed itself may never commit.
+    const isUncommitted = isFromCurrentEpoch && configuration.version > database.tree.lastProcessedZxid;
+    if (!isUncommitted) this.activate(configuration, null);
+  }
+
+  private activateInherited(): void {
+    if (this.inherited !== null) this.activate(this.inherited, null);
+    this.inherited = null;
+  }
+
+  private activate(configuration: QuorumVerifier, designatedLeaderId: ServerId | null): void {
+    const { membership, world } = this.member;
+    if (configuration.version <= membership.version) return;
+    membership.activate(configuration);
+    this.designatedLeaderId = designatedLeaderId;
+    world.log.info(`activated a new configuration:\n${configuration.toText()}`);
+  }
+
+  /** @returns null if the transaction is not a reconfig, or `reconfigEnabled` is off on this server */
+  private configurationIn({ bytes }: LoggedTxn): QuorumVerifier | null {
+    if (!this.member.quorumSettings.reconfigEnabled || !isReconfigTxn(bytes)) return null;
+    const { body } = decodeTransaction(bytes);
+    return body.type === OpCode.reconfig ? this.parseConfiguration(body.record.data?.toString() ?? '') : null;
+  }
+
+  private parseConfiguration(text: string): QuorumVerifier {
+    try {
+      return parseQuorum(text, "the leader's configuration", this.member.quorumOptions);
+    } catch (error) {
+      if (!(error instanceof ConfigError)) throw error;
+      throw new ChannelError(`sent a configuration that this server cannot parse: ${error.message}`);
+    }
+  }
+}

@@ -1,0 +1,115 @@
+/** Checks the stories about locks against their runs. */
+import { expect, test } from 'vitest';
+import type { EnsembleFrame } from '#simulator/player/ensemble-run.js';
+import { herdEffect } from '#simulator/scenarios/21-distributed-lock/herd-effect.js';
+import { lockMoves } from '#simulator/scenarios/21-distributed-lock/lock-moves.js';
+import { fencingToken, pausedLockHolder } from '#simulator/scenarios/21-distributed-lock/paused-lock-holder.js';
+import { claim, ENSEMBLE_CLAIMS, ensembleSubject, linesMatching } from '#tests/harness/ensemble-stories.js';
+import { StoryChecker } from '#tests/harness/story-checks.js';
+
+const contenders = ({ servers }: EnsembleFrame) =>
+  (servers[0]?.view?.znodes ?? []).filter(({ owner }) => owner !== null).sort((a, b) => a.path.localeCompare(b.path));
+const tokensOf = (lines: readonly string[]): bigint[] => lines.map((line) => BigInt(line.match(/0x\w+/)?.[0] ?? -1));
+const parseToken = (text = ''): bigint => BigInt(text) + (text.startsWith('0x') ? 0n : 1n << 32n);
+
+const claims = [
+  claim(/^(w\d) wants the lock too.* watches the znode of (w\d)/, ([waiter, owner], { frame }) => {
+    const [first, second] = contenders(frame);
+    const isWatched = frame.servers[0]?.view?.watches.some(
+      ({ client, path }) => client === waiter && path === first?.path,
+    );
+    return first?.owner === owner && second?.owner === waiter && isWatched === true;
+  }),
+  claim(/After (\S+) s of silence, w1 still holds/, ([seconds], { frame, run }) => {
+    const start = run.frames.find(({ blockedLinks }) => blockedLinks.flat().includes('w1'));
+    return contenders(frame)[0]?.owner === 'w1' && frame.atMs - (start ?? frame).atMs > 1000 * Number(seconds) - 51;
+  }),
+  claim(
+    /expires the session of (w\d), and deletes/,
+    ([name], facts) =>
+      contenders(facts.frame).every(({ owner }) => owner !== name) && linesMatching(facts, /closeSession/).length > 0,
+  ),
+  claim(
+    /fires the watch of (w\d)/,
+    ([name], facts) => linesMatching(facts, RegExp(`^zoo1>${name} event NodeDeleted`)).length > 0,
+  ),
+  claim(/^w2 lists the queue, finds that it is now first/, (_, { frame }) =>
+    contenders(frame).every(({ owner }) => owner === 'w2'),
+  ),
+  claim(/moved to w2, and w1 had stopped its work/, (_, facts) =>
+    /^w1 may have lost.*w2 acquires/.test(linesMatching(facts, /^w1 may have lost|^w2 acquires/).join()),
+  ),
+  claim(
+    /^(w\d) acquires the lock with fencing token (\w+),/,
+    ([name, token], facts) => tokensOf(linesMatching(facts, RegExp(`^${name} acquires`)))[0] === parseToken(token),
+  ),
+  claim(/every later holder gets a higher one/, (_, { run }) => {
+    const tokens = tokensOf(run.text().match(/acquires.*/g) ?? []);
+    return tokens.every((token, index) => token > (tokens[index - 1] ?? 0n));
+  }),
+  claim(/^w1 resumes/, (_, { frame, run, step }) =>
+    run.frames.slice(0, step.frame).some(({ paused }) => paused.includes('w1') && !frame.paused.includes('w1')),
+  ),
+  claim(/refuses it\. Token (\w+) is lower than (\w+),/, ([own, highest], facts) => {
+    const paid = tokensOf(linesMatching(facts, /^bank pays/));
+    return parseToken(own) < parseToken(highest) && paid.includes(parseToken(highest));
+  }),
+  claim(/The batch is paid (once|twice)/, ([count], facts) => {
+    const batches = linesMatching(facts, /^bank pays/).map((line) => line.split(' ')[3]);
+    return batches.length - new Set(batches).size === (count === 'once' ? 0 : 1);
+  }),
+  claim(/because the bank refused/, (_, facts) => linesMatching(facts, /^bank refuses/).length === 1),
+  claim(/It took (\d+) wakeups? /, ([count], { run }) => run.outcome?.startsWith(`woken: ${count};`) === true),
+  claim(
+    /^(w\d)'s turn ends, and zoo1 wakes (.*?)\./,
+    ([holder, names], facts) =>
+      contenders(facts.frame).every(({ owner }) => owner !== holder) &&
+      (names?.match(/w\d/g) ?? []).every(
+        (name) => linesMatching(facts, RegExp(`>${name} event NodeDeleted`)).length > 0,
+      ),
+  ),
+  claim(/gets the lock, and zoo1 refuses (.*?)\./, ([names], facts) =>
+    (names?.match(/w\d/g) ?? []).every((name) => linesMatching(facts, RegExp(`>${name} .*NodeExists`)).length > 0),
+  ),
+  claim(/^zoo1 has recovered|^zoo1 is serving/, (_, { frame }) => frame.servers.every(({ isServing }) => isServing)),
+];
+const checker = new StoryChecker([...ENSEMBLE_CLAIMS, ...claims]);
+
+test.each([
+  ['herd-effect', herdEffect, 'It took 6 wakeups to pass the lock to 3 waiters'],
+  ['lock-moves', lockMoves, 'The lock moved to w2, and w1 had stopped its work'],
+  ['paused-lock-holder', pausedLockHolder, 'The batch is paid twice'],
+  ['fencing-token', fencingToken, 'The batch is paid once, because the bank refused the stale token'],
+])('%s ends on its point, and stays true when the reader interferes', async (name, scenario, point) => {
+  const subject = ensembleSubject(name, scenario);
+  const { steps } = await checker.checkDefault(subject, 7);
+  expect(steps.at(-1)?.what).toContain(point);
+  await checker.checkVariations(subject, 3);
+});
+
+test('the lock stays with w1 if the partition heals in time', async () => {
+  const subject = ensembleSubject('lock-moves', lockMoves);
+  const { frame } = (await checker.checkDefault(subject, 7)).steps.find(({ kind }) => kind === 'partition') ?? {
+    frame: 0,
+  };
+  const { story } = await checker.check(subject, {
+    seed: 7,
+    actions: [{ afterFrame: frame, action: { kind: 'heal all' } }],
+  });
+  expect(story.steps.at(-1)?.what).toBe('w2 did not get the lock.');
+});
+
+test('the restart of a single server is told without quorums or leaders', async () => {
+  const actions = (['kill', 'start'] as const).map((kind, index) => ({
+    afterFrame: 25 + index,
+    action: { kind, server: 1 },
+  }));
+  const { story } = await checker.check(ensembleSubject('lock-moves', lockMoves), { seed: 7, actions });
+  const text = story.steps.map(({ what, why }) => `${what} ${why}`).join('\n');
+  expect(text).toMatch(/zoo1 is killed.*zoo1 restarts.*zoo1 has recovered/s);
+  expect(text).not.toMatch(/quorum|leader/);
+});
+
+test('the stories above made every claim that is checked', () => {
+  expect(checker.unmade.filter((pattern) => claims.some(([own]) => own === pattern))).toEqual([]);
+});

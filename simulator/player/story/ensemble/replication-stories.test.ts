@@ -1,0 +1,75 @@
+/** Checks the stories about replication against their runs. Together, they make every claim of the narrator. */
+import { expect, test } from 'vitest';
+import type { LogCell } from '#simulator/player/views/log-view.js';
+import { threeServers } from '#simulator/scenarios/08-cluster-startup/three-servers.js';
+import { divergentHistory } from '#simulator/scenarios/16-leader-follower-sync/divergent-history.js';
+import { quorumWrite } from '#simulator/scenarios/17-leader/quorum-write.js';
+import { staleRead } from '#simulator/scenarios/18-follower/stale-read.js';
+import { leaderCrash } from '#simulator/scenarios/29-zab/leader-crash.js';
+import { twoLeaders } from '#simulator/scenarios/29-zab/two-leaders.js';
+import { claim, ENSEMBLE_CLAIMS, ensembleSubject } from '#tests/harness/ensemble-stories.js';
+import { StoryChecker } from '#tests/harness/story-checks.js';
+
+const isCommitted = (cell: LogCell): boolean => cell.isCommitted;
+
+const checker = new StoryChecker([
+  ...ENSEMBLE_CLAIMS,
+  claim(/got its reply when (\d) of 3 servers had the write/, ([count], { run }) => {
+    const { rows } = run.frameAt(run.calls[0]?.end?.frame ?? 0).logs;
+    const row = rows.find(({ zxid }) => run.labelOf(zxid) === 'batch=8');
+    return row?.cells.filter((cell) => cell?.storage === 'durable').length === Number(count);
+  }),
+  claim(
+    /w2 read (\S+)\. After a sync, it read (\S+)\./,
+    ([first, second], { run }) => run.outcome === `w2 reads ${first}, and then ${second}`,
+  ),
+  claim(/saw an error, but its write survived/, (_, { run }) => run.outcome === 'ConnectionLoss, write committed'),
+  claim(/this time its write was lost/, (_, { run }) => run.outcome === 'ConnectionLoss, write discarded'),
+  claim(/only the one to (zoo\d) arrives/, ([name], { frame, cells }) =>
+    frame.servers.slice(0, 2).every((member) => cells('batch=8', member).length > 0 === (`zoo${member.id}` === name)),
+  ),
+  claim(
+    /w3's write of batch=8 was (never )?committed/,
+    ([never], { cells }) => cells('batch=8').some(isCommitted) === !never,
+  ),
+  claim(
+    /w1's write of batch=9 was (never )?committed/,
+    ([never], { cells }) => cells('batch=9').some(isCommitted) === !never,
+  ),
+  claim(/that only zoo3 had logged are gone/, (_, { cells }) =>
+    cells('batch=9').every(({ storage }) => storage === 'discarded'),
+  ),
+  claim(/all servers have (\S+)\./, ([value], { frame }) =>
+    frame.servers.every(({ view }) => view?.znodes[0]?.data === `"${value}"`),
+  ),
+]);
+
+test.each([
+  ['quorum-write', quorumWrite, 'w1 got its reply when 2 of 3 servers had the write on disk'],
+  ['two-leaders', twoLeaders, "batch=8 was never committed; w1's write of batch=9 was committed"],
+  ['leader-failover', leaderCrash, 'w1 saw an error, but its write survived'],
+  ['divergent-history', divergentHistory, 'The writes that only zoo3 had logged are gone'],
+  ['stale-read', staleRead, 'w2 read batch=7. After a sync, it read batch=8'],
+])('%s ends on its point, and stays true when the reader interferes', async (name, scenario, point) => {
+  const subject = ensembleSubject(name, scenario);
+  const { steps } = await checker.checkDefault(subject, 7);
+  expect(steps.at(-1)?.what).toContain(point);
+  await checker.checkVariations(subject, 3);
+});
+
+const freePlay = ensembleSubject('three-servers', threeServers);
+
+test('free play stays true', () => checker.checkVariations(freePlay, 8));
+
+test('with two of three servers down, the story ends without a quorum', async () => {
+  const actions = [3, 2].map((server, afterFrame) => ({ afterFrame, action: { kind: 'kill', server } as const }));
+  const { story } = await checker.check(freePlay, { seed: 7, actions });
+  expect(story.steps.at(-1)).toMatchObject({
+    what: 'No quorum, so no leader.',
+    why: expect.stringContaining('1 of 3 servers is not a quorum'),
+  });
+});
+
+test('the stories above made every claim that is checked', () => {
+  expect(checker.unmade).toEqual([]);
+});

@@ -1,0 +1,330 @@
+/** Checks the figures in this chapter's text against the simulations that it describes. */
+import { Buffer } from 'node:buffer';
+import { readFile, writeFile } from 'node:fs/promises';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { DiskFile } from '#00-introduction/world.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { connect as connectTo } from '#10-client-cnxn/api/connect.node.js';
+import { startServer } from '#commands/server/start-server.node.js';
+import { Shell } from '#commands/shell/shell.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import type { Scenario } from '#simulator/player/scenario.js';
+import { crashLosesUnsyncedWrite } from '#simulator/scenarios/00-introduction/crash-loses-unsynced-write.js';
+import { threeWorkers } from '#simulator/scenarios/00-introduction/three-workers.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import type { SimulationEvent } from '#simulator/world/simulation-event.js';
+import { chapterText, formatThousands, siteText } from '#tests/harness/chapter-text.node.js';
+import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
+
+const { source, prose, table, answerTo, fenceAfter } = chapterText('00-introduction');
+const SIMULATOR_PAGE = siteText('the-simulator.md');
+
+const seeds = (count: number): number[] => [...Array(count).keys()];
+
+const EPHEMERAL = { mode: CreateMode.ephemeral };
+
+async function startedServer(seed: number): Promise<SimulatedServer> {
+  const zoo = new SimulatedServer({ seed });
+  await zoo.settle(zoo.start());
+  return zoo;
+}
+
+/** Counts each distinct outcome, most frequent first. */
+function countOutcomes(outcomes: readonly string[]): [outcome: string, count: number][] {
+  const counts = new Map<string, number>();
+  for (const outcome of outcomes) counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
+  return [...counts].sort(([, one], [, other]) => other - one);
+}
+
+test('electing a leader from two shells', async () => {
+  const server = await startServer({ port: 0 });
+  onTestFinished(() => server.close());
+  const printed: string[] = [];
+  const print = (text: string): void => void printed.push(...text.split('\n'));
+
+  /** Types the commands of the transcript after `phrase` into a new shell, and checks what it prints. */
+  async function replay(phrase: string): Promise<Shell> {
+    const shell = new Shell({
+      json: false,
+      printWatches: true,
+      version: 'of the test',
+      connect: (host, watcher) => connectTo(host, { watcher }),
+      print,
+      printStderr: print,
+      files: { read: (path) => readFile(path, 'utf8'), write: (path, lines) => writeFile(path, lines) },
+    });
+    await shell.connect(`${server.host}:${server.port}`);
+    onTestFinished(() => shell.close());
+    await vi.waitFor(() => expect(printed.at(-1)).toContain('type:None'), HANG_TIMEOUT_MS);
+    printed.length = 0;
+    for (const line of fenceAfter(phrase).filter((each) => each.startsWith('> '))) {
+      print(line);
+      await shell.executeLine(line.slice(2));
+    }
+    expect(printed).toEqual(fenceAfter(phrase));
+    return shell;
+  }
+
+  const w1 = await replay('Create three of them');
+  const w2 = await replay('try the same as `w2`');
+  await w1.close();
+  const [event] = fenceAfter('the second shell prints');
+  await vi.waitFor(() => expect(printed).toContain(event), HANG_TIMEOUT_MS);
+  await w2.executeLine('create -e /payout/leader w2');
+  expect(printed.at(-1)).toBe('Created /payout/leader');
+});
+
+describe('detecting a failure with a ping', () => {
+  const PING_AT_MS = 1000;
+
+  /** @returns what `w1` observes */
+  async function ping(fault: (simulation: Simulation, w2: SimulatedMachine) => void) {
+    const simulation = new Simulation({ seed: 7 });
+    Object.assign(simulation.network.conditions, IDEAL_NETWORK);
+    const [w1, w2] = [simulation.machine('w1'), simulation.machine('w2')];
+    const run = { immediate: 'nothing', later: 'nothing more' };
+    const observe = (description: string): void => {
+      const ms = Math.round(simulation.nowMs - PING_AT_MS);
+      if (ms <= 5000) run.immediate = `${description}, after ${ms} ms`;
+      else run.later = `${description}, after ${formatThousands(ms)} ms`;
+    };
+    const reply = (connection: { write(bytes: Buffer): void }): void => {
+      connection.write(Buffer.from('yes'));
+    };
+    await w2.world.network.listen({ host: '', port: 1 }, (connection) =>
+      connection.setHandler({ data: () => reply(connection), closed: () => {} }),
+    );
+    const connection = w1.world.network.connect(
+      { host: 'w2', port: 1 },
+      {
+        data: () => observe('the reply'),
+        closed: (error) => observe(`"${/: ([^:]*) \(/.exec(`${error?.message}`)?.[1]}"`),
+      },
+    );
+    await simulation.runFor(PING_AT_MS);
+    fault(simulation, w2);
+    connection.write(Buffer.from('are you there?'));
+    await simulation.runFor(8000);
+    simulation.network.heal();
+    await simulation.runFor(1000);
+    return run;
+  }
+
+  test('five scenarios, as observed by the sender', async () => {
+    const runs = [
+      await ping(() => {}),
+      await ping((_, w2) => w2.crash()),
+      await ping((_, w2) => w2.freeze(8000)),
+      await ping(({ network }) => network.partition('w1', 'w2')),
+      await ping(({ network }) => network.partitionOneWay('w2', 'w1')),
+    ];
+    const rows = table('| Fault just before the ping | What `w1` sees within five seconds | What `w1` sees later |');
+    expect(rows.map((row) => row.slice(1))).toEqual(runs.map(({ immediate, later }) => [immediate, later]));
+  });
+});
+
+describe('recording the leader in a file', () => {
+  /** The file's contents after a power loss, for each seed; null if the file does not exist. */
+  function contentsAfterPowerLoss(before: string, write: (file: DiskFile, machine: SimulatedMachine) => void) {
+    return seeds(1000).map((seed) => {
+      const machine = new Simulation({ seed }).machine('w1');
+      const file = machine.world.disk.open('/leader', 'create');
+      if (before !== '') {
+        file.writeNow(Buffer.from(before), 0);
+        file.syncNow();
+        machine.world.disk.syncDirectory('/');
+      }
+      file.writeNow(Buffer.from('w1\n'), before.length);
+      write(file, machine);
+      machine.crash();
+      return machine.disk.currentBytes('/leader')?.toString() ?? null;
+    });
+  }
+
+  test('without fsync', () => {
+    const contents = contentsAfterPowerLoss('w3\n', () => {}).map((content) => `${content}`);
+    const rows = countOutcomes(contents.map((content) => content.replaceAll('\n', '\\n').replaceAll('\0', '\\0')));
+    expect(table('| File contents | Runs |')).toEqual(rows.map(([content, runs]) => [`\`${content}\``, `${runs}`]));
+    expect(prose).toContain(`seeds 0 to 999, produced ${rows.length} different files`);
+  });
+
+  test('with an fsync of the file, with and without one of its directory', () => {
+    expect(countOutcomes(contentsAfterPowerLoss('w3\n', (file) => file.syncNow()).map(String))).toEqual([
+      ['w3\nw1\n', 1000],
+    ]);
+    const missing = contentsAfterPowerLoss('', (file) => file.syncNow()).filter((content) => content === null);
+    expect(prose).toContain(`the whole file is missing in ${missing.length} of the 1,000 runs`);
+  });
+
+  test('with a failed fsync followed by a successful one', () => {
+    const contents = contentsAfterPowerLoss('w3\n', (file, { disk }) => {
+      disk.faults.failSyncs = 1;
+      expect(() => file.syncNow()).toThrow('i/o error');
+      file.syncNow();
+      expect(disk.currentBytes('/leader')?.toString()).toBe('w3\nw1\n');
+    });
+    const intact = contents.filter((content) => content === 'w3\nw1\n');
+    expect(prose).toContain(`after a power failure the line was intact in only ${intact.length} runs.`);
+  });
+});
+
+describe('scenario outcomes over 100 seeds', () => {
+  /** Runs the scenario with the same settings as the page's simulation panel. */
+  async function outcomes(scenario: Scenario, value = ''): Promise<string[]> {
+    const choice = (): string => value;
+    const options = { network: { ...IDEAL_NETWORK, ...scenario.network }, config: scenario.config?.(choice) ?? {} };
+    const results: string[] = [];
+    for (const seed of seeds(100)) {
+      const zoo = new SimulatedServer({ seed, ...options });
+      const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: 10_000 });
+      const wait = (durationMs: number) => new Promise<void>((resolve) => zoo.simulation.schedule(durationMs, resolve));
+      const result = scenario.run({ zoo, choice, connect, wait, narrate: () => {} });
+      results.push(await zoo.settle(result));
+    }
+    return results;
+  }
+
+  test('how often each worker becomes the leader', async () => {
+    const times = new Map(countOutcomes(await outcomes(threeWorkers)));
+    const [w1, w2, w3] = ['w1', 'w2', 'w3'].map((name) => times.get(`${name} is the leader`));
+    expect(times.size).toBe(3);
+    expect(prose).toContain(`\`w1\` won ${w1} times, \`w2\` ${w2} times and \`w3\` ${w3} times.`);
+  });
+
+  test('how often a crash loses an acknowledged write', async () => {
+    const lostCount = (await outcomes(crashLosesUnsyncedWrite, 'no')).filter((outcome) =>
+      outcome.endsWith('lost'),
+    ).length;
+    expect(prose).toContain(
+      `the znode was lost ${lostCount} times with \`forceSync=no\`, and never with \`forceSync=yes\``,
+    );
+    expect(countOutcomes(await outcomes(crashLosesUnsyncedWrite, 'yes'))).toEqual([['/payout/config exists', 100]]);
+  });
+});
+
+describe('leader failure', () => {
+  type RecordEvent = (description: string) => void;
+
+  /**
+   * Injects a fault after `w1` has been the leader for five seconds.
+   * @returns each event that follows, with the seconds since the fault
+   */
+  async function afterFault(
+    fault: (zoo: SimulatedServer, record: RecordEvent) => void,
+    seed = 7,
+  ): Promise<[string, string][]> {
+    const zoo = await startedServer(seed);
+    const { simulation } = zoo;
+    const observed: [string, string][] = [];
+    let faultMs = 0;
+    const record: RecordEvent = (description) =>
+      observed.push([((simulation.nowMs - faultMs) / 1000).toFixed(1), description]);
+    const connect = (name: string) =>
+      zoo.connect(name, { sessionTimeoutMs: 10_000, watcher: ({ state }) => record(`${name}: ${state}`) });
+    const [w1, w2] = await zoo.settle(Promise.all([connect('w1'), connect('w2')]));
+    await zoo.settle(w1.create('/payout'));
+    await zoo.settle(w1.create('/payout/leader', 'w1', EPHEMERAL));
+    const takeOver = (): void => void w2.create('/payout/leader', 'w2', EPHEMERAL).then(() => record('w2 leads'));
+    await zoo.settle(w2.exists('/payout/leader', { watch: takeOver }));
+    await simulation.runFor(5000);
+    observed.length = 0;
+    faultMs = simulation.nowMs;
+    simulation.onEvent((event) => {
+      if (event.kind === 'log' && event.machine === 'server') record('session expired');
+    });
+    fault(zoo, record);
+    await simulation.runFor(30_500);
+    return observed;
+  }
+
+  test.each([1, 7, 8])('network partition, seed %i', async (seed) => {
+    const observed = await afterFault(({ simulation }) => simulation.network.isolate('w1'), seed);
+    expect(observed.map(([, description]) => description)).toEqual([
+      'w1: Disconnected',
+      'session expired',
+      'w2 leads',
+      'w1: Expired',
+    ]);
+    const times = observed.map(([seconds]) => seconds);
+    expect(table('| Seconds after the partition | Event |').map(([time]) => time)).toEqual(times.slice(0, 3));
+    expect(answerTo('while w2 is waiting to take over')).toBe('w1 notices, and w2 takes over a few seconds later');
+  });
+
+  test('process pause', async () => {
+    const observed = await afterFault(({ simulation }, record) => {
+      const w1 = simulation.machine('w1');
+      w1.world.clock.schedule(1000, () => record('w1 works'));
+      w1.freeze(30_000);
+    });
+    const [, [electedAt] = [], [resumedAt] = []] = observed;
+    expect(observed.slice(1).map(([, description]) => description)).toEqual([
+      'w2 leads',
+      'w1 works',
+      'w1: Disconnected',
+      'w1: Expired',
+    ]);
+    expect(prose).toContain(
+      `\`w2\` again takes over after ${electedAt} s. When \`w1\` resumes after ${Number(resumedAt)} s,`,
+    );
+  });
+});
+
+test('the trace of a single request', async () => {
+  const zoo = await startedServer(7);
+  const w1 = await zoo.settle(zoo.connect('w1'));
+  await zoo.settle(w1.create('/payout'));
+  const events: SimulationEvent[] = [];
+  zoo.simulation.onEvent((event) => events.push(event));
+  const path = await zoo.settle(w1.create('/payout/leader', 'w1', EPHEMERAL));
+  const arrows = events.flatMap((event) => {
+    if (event.kind === 'write') {
+      const name = event.path.split('/').at(-1);
+      return [`zk->>disk: write ${event.sizeBytes} bytes<br/>at offset ${event.positionBytes} of ${name}`];
+    }
+    if (event.kind === 'sync') return ['zk->>disk: fsync', 'disk-->>zk: fsync completes'];
+    if (event.kind !== 'send') return [];
+    const { length } = event.bytes;
+    return [event.from === 'w1' ? `w1->>zk: ${length} bytes` : `zk->>w1: ${length} bytes:<br/>created ${path}`];
+  });
+  expect(source.match(/\S+>>\S+: .*/g)).toEqual(arrows);
+});
+
+describe('the simulator', () => {
+  test('prints the stated events for the example on its page', async () => {
+    const code = SIMULATOR_PAGE.fenceAfter('Save this as', 'ts').filter((line) => !line.startsWith('import '));
+    const kinds: string[] = [];
+    const run = (_name: string, body: () => Promise<void>) => body();
+    const log = (line: string) => kinds.push(...(line.match(/\w+/g) ?? []).map((kind) => `\`${kind}\``));
+    await new Function('test', 'SimulatedServer', 'console', `return ${code.join('\n').trim()}`)(run, SimulatedServer, {
+      log,
+    });
+    expect(SIMULATOR_PAGE.prose).toContain(`events: ${kinds.join(', ')}.`);
+  });
+
+  test('rejects code that reads the real clock', async () => {
+    const simulation = new Simulation({ seed: 7 });
+    simulation.schedule(1, () => Date.now());
+    const error: unknown = await simulation.runUntilIdle().catch((reason: unknown) => reason);
+    expect(SIMULATOR_PAGE.source).toContain(`\`\`\`text\n${error}\n\`\`\``);
+  });
+
+  test('processes the stated number of events', async () => {
+    const zoo = await startedServer(7);
+    await zoo.settle(Promise.all(['w1', 'w2', 'w3'].map((name) => zoo.connect(name))));
+    const before = zoo.simulation.eventCount;
+    await zoo.simulation.runFor(3_600_000);
+    const eventsPerDay = 24 * (zoo.simulation.eventCount - before);
+    expect(SIMULATOR_PAGE.prose).toContain(`one simulated day, about ${Math.round(eventsPerDay / 10_000)}0,000 events`);
+  });
+});
+
+test('a server stops when fsync fails', async () => {
+  const zoo = await startedServer(7);
+  const w1 = await zoo.settle(zoo.connect('w1'));
+  zoo.machine.disk.faults.failSyncs = 1;
+  const error: unknown = await zoo.settle(w1.create('/payout')).catch((reason: unknown) => reason);
+  expect(prose).toContain(`the waiting client received \`${/: (\w+) for/.exec(`${error}`)?.[1]}\``);
+  expect(zoo.server).toBeNull();
+});

@@ -1,0 +1,251 @@
+/** Checks the figures in this chapter and its manual pages against the simulated runs that they describe. */
+import { expect, test, vi } from 'vitest';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
+import {
+  SimulatedServer,
+  type SimulatedServerOptions,
+  type ZooKeeper,
+} from '#simulator/cluster/server/simulated-server.js';
+import { ScenarioRun } from '#simulator/player/scenario-run.js';
+import { powerLossDuringWrite } from '#simulator/scenarios/07-standalone-startup/power-loss-during-write.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { chapterText, type PageText, siteText } from '#tests/harness/chapter-text.node.js';
+
+const TEXT = chapterText('07-standalone-startup');
+const CONFIGURATION = siteText('operations/configuration.md');
+const LIMITS = siteText('operations/limits.md');
+const CONFIG = '/payout/config';
+const DATA = '/data/version-2';
+
+/** Starts a server, connects the named clients, and creates `/payout/config` with the data `batch=100`. */
+async function setUp(
+  names: readonly string[] = ['w1'],
+  options: Partial<SimulatedServerOptions> = {},
+): Promise<{ zoo: SimulatedServer; clients: ZooKeeper[]; w1: ZooKeeper }> {
+  const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK, ...options });
+  await zoo.settle(zoo.start());
+  const clients: ZooKeeper[] = [];
+  for (const name of names) clients.push(await zoo.settle(zoo.connect(name)));
+  const [w1] = clients as [ZooKeeper];
+  await zoo.settle(w1.create('/payout'));
+  await zoo.settle(w1.create(CONFIG, 'batch=100'));
+  return { zoo, clients, w1 };
+}
+
+const setBatch = (client: ZooKeeper): Promise<string> =>
+  client.setData(CONFIG, 'batch=200').then(
+    () => 'ok',
+    (error: Error) => error.message.split(' ')[0] as string,
+  );
+
+const ms = (timeMs: number): string => timeMs.toFixed(2);
+
+/** Returns a page's first text code block that contains the given string. */
+function codeBlockWith(substring: string, page: PageText = TEXT): string {
+  const fences = [...page.source.matchAll(/```text\n([\s\S]*?)\n```/g)].map((match) => match[1] as string);
+  const fence = fences.find((text) => text.includes(substring));
+  if (fence === undefined) throw new Error(`no text code block in the page contains "${substring}"`);
+  return fence;
+}
+
+/** Returns the first server log message that contains the given string. */
+const logMessageWith = (zoo: SimulatedServer, substring: string): string =>
+  zoo.machine.logEntries.find(({ message }) => message.includes(substring))?.message ?? 'nothing';
+
+test('the messages for invalid configurations', () => {
+  const { disk } = new SimulatedServer({ seed: 7 }).machine.world;
+  const messageFor = (name: string, text: string): string | undefined => {
+    try {
+      return readConfiguration({ file: { name, text } }, { disk, absolutePath: (path) => `/${path}` }).warnings[0];
+    } catch (error) {
+      return (error as Error).message;
+    }
+  };
+  for (const [name, text] of [
+    ['bad.cfg', 'dataDir=/data\ntickTime=0'],
+    ['bad3.cfg', 'clientPort=2181'],
+    ['bad4.cfg', 'dataDir=/data\nclientPort=2181\nserver.1=zoo1:2888:3888\nserver.2=zoo2:2888'],
+    ['bad5.cfg', 'dataDir=/data\nclientPort=2181\nsecureClientPort=2182'],
+    ['yes.cfg', 'dataDir=/data\nclientPort=2181\nskipACL=true'],
+    ['typo.cfg', 'dataDir=/data\nclientPort=2181\ntickTme=2000'],
+  ] as const) {
+    const line = new RegExp(`^(?:exit 2  |runs    WARN )(${name}.*?)(?: …\\)?)?$`, 'm').exec(CONFIGURATION.source)?.[1];
+    expect(messageFor(name, text)).toContain(line);
+  }
+});
+
+test('a first start makes each new file durable', async () => {
+  const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK });
+  const steps: string[] = [];
+  zoo.simulation.onEvent((event) => {
+    if (!('path' in event) || !event.path.startsWith(DATA)) return;
+    const name = event.path.slice(DATA.length + 1) || 'the directory';
+    if (['create', 'sync', 'rename'].includes(event.kind)) steps.push(`${event.kind} ${name}`);
+  });
+  await zoo.settle(zoo.start());
+  expect(steps.splice(0)).toEqual([
+    // Once for the snapshots and once for the logs, in case an earlier process was killed.
+    'sync the directory',
+    'sync the directory',
+    'create unfinished.snapshot.0',
+    'sync unfinished.snapshot.0',
+    'rename unfinished.snapshot.0',
+    'sync the directory',
+  ]);
+  await zoo.settle(zoo.connect('w1'));
+  expect(steps).toEqual(['create log.1', 'sync the directory', 'sync log.1']);
+});
+
+test('two writes share an fsync, and two reads arrive in the meantime', async () => {
+  const { zoo, clients } = await setUp(['w1', 'w2', 'w3']);
+  const [w1, w2, w3] = clients as [ZooKeeper, ZooKeeper, ZooKeeper];
+  // After a recent read, the server fsyncs asynchronously instead of blocking.
+  await zoo.settle(w2.getData(CONFIG));
+  await zoo.simulation.runFor(100 - zoo.simulation.nowMs);
+  const syncs = countFsyncs(zoo);
+  const read = async (client: ZooKeeper): Promise<string> => {
+    const { data } = await client.getData(CONFIG);
+    return String(data);
+  };
+  const results = [setBatch(w1), read(w1), read(w2), w3.create('/payout/leader', 'w3')] as const;
+  const [, w1Data, w2Data] = await zoo.settle(Promise.all(results));
+  expect(syncs()).toBe(1);
+  expect(TEXT.answerTo('What does the read return, and when?')).toBe(`${w1Data}, after the fsync`);
+  expect(TEXT.prose).toContain(`\`w2\` can therefore get \`${w2Data}\` during the fsync`);
+});
+
+/** Returns a function that reports the number of fsyncs since this call. */
+function countFsyncs(zoo: SimulatedServer): () => number {
+  let count = 0;
+  zoo.simulation.onEvent(({ kind }) => {
+    if (kind === 'sync') count++;
+  });
+  return () => count;
+}
+
+/** The stages of a write, each identified by a simulation event's kind and destination. */
+const WRITE_STAGES = ['data to server', 'write', 'send to w1', 'data to w1'];
+
+test('the outcome of a write interrupted by a kill or a power loss', async () => {
+  const rows: string[][] = [];
+  for (const stage of WRITE_STAGES) {
+    const cells: string[] = [];
+    for (const fault of ['kill', 'crash'] as const) {
+      const outcomes: [clientResult: string, recoveredData: string][] = [];
+      for (let seed = 0; seed < 20; seed++) outcomes.push(await runInterruptedWrite(seed, stage, fault));
+      cells.push(
+        `${formatCounts(outcomes.map(([clientResult]) => clientResult))}; ${formatCounts(outcomes.map(([, recoveredData]) => recoveredData))}`,
+      );
+    }
+    rows.push(cells);
+  }
+  const table = TEXT.table('| Stage of the write | Process killed | Power lost |');
+  expect(table.map((cells) => cells.slice(1))).toEqual(rows);
+});
+
+async function runInterruptedWrite(seed: number, stage: string, fault: 'kill' | 'crash'): Promise<[string, string]> {
+  const { zoo, w1 } = await setUp(['w1'], { seed });
+  // After a recent read, the server fsyncs asynchronously instead of blocking.
+  await zoo.settle(w1.getData(CONFIG));
+  let hasReachedStage = false;
+  zoo.simulation.onEvent((event) => {
+    hasReachedStage ||= stage === event.kind + ('to' in event ? ` to ${event.to}` : '');
+  });
+  const clientResult = setBatch(w1);
+  await zoo.simulation.runUntil(() => hasReachedStage);
+  zoo[fault]();
+  await zoo.settle(zoo.restart());
+  return [await zoo.settle(clientResult), `\`${zoo.server?.tree.get(CONFIG)?.data}\``];
+}
+
+/** Formats a single distinct value as is, and several with their counts. */
+function formatCounts(values: readonly string[]): string {
+  const kinds = [...new Set(values)].sort();
+  const times = kinds.map((kind) => `${kind} ${values.filter((value) => value === kind).length} times`);
+  return kinds.length === 1 ? (kinds[0] as string) : times.join(', ');
+}
+
+test('recovery truncates a torn write at the end of the log', async () => {
+  const { zoo } = await ScenarioRun.of(powerLossDuringWrite, { seed: 7 });
+  const [, message = 'no message'] = /the restarted server logs `(.*?)`/.exec(TEXT.prose) ?? [];
+  expect(logMessageWith(zoo, 'torn write')).toContain(message);
+});
+
+test('a client resumes its session after a server restart', async () => {
+  const { zoo, w1 } = await setUp();
+  await zoo.settle(w1.create('/payout/leader', 'w1', { mode: CreateMode.ephemeral }));
+  const { sessionId } = w1;
+  const stopMs = zoo.simulation.nowMs;
+  await zoo.settle(zoo.stop());
+  await zoo.settle(zoo.restart());
+  await zoo.simulation.runUntil(() => zoo.server?.cnxns.connections[0]?.session?.id === sessionId);
+  expect(TEXT.prose).toContain(
+    `reconnected ${((zoo.simulation.nowMs - stopMs) / 1000).toFixed(1)} s after the server was stopped`,
+  );
+  expect(zoo.server?.tree.get('/payout/leader')?.ephemeralOwner).toBe(sessionId);
+});
+
+test('a failed fsync stops the server', async () => {
+  const { zoo, w1 } = await setUp(['w1'], { seed: 5 });
+  zoo.machine.disk.faults.failSyncs = 1;
+  expect(await zoo.settle(setBatch(w1))).toBe('ConnectionLoss');
+  expect(logMessageWith(zoo, 'fatal error')).toContain('shutting down after a fatal error');
+  await zoo.settle(zoo.restart());
+  expect(TEXT.prose).toContain(`the znode held \`${zoo.server?.tree.get(CONFIG)?.data}\` after the restart`);
+});
+
+test('back-pressure on a client that pipelines 5000 writes', async () => {
+  const runs: object[] = [];
+  for (const globalOutstandingLimit of [1000, 100]) {
+    const { zoo, clients, w1 } = await setUp(['w1', 'w2'], { config: { globalOutstandingLimit } });
+    const server = zoo.server as ZooKeeperServer;
+    const syncs = countFsyncs(zoo);
+    const pauses = vi.spyOn(server.cnxns, 'onPaused').mock.calls;
+    let maxOutstanding = 0;
+    zoo.simulation.onEvent(() => {
+      maxOutstanding = Math.max(maxOutstanding, server.outstanding);
+    });
+    const writes = Promise.all(Array.from({ length: 5000 }, () => setBatch(w1)));
+    await zoo.simulation.runFor(5);
+    const startMs = zoo.simulation.nowMs;
+    await zoo.settle((clients[1] as ZooKeeper).getData(CONFIG));
+    const readMs = ms(zoo.simulation.nowMs - startMs);
+    await zoo.settle(writes);
+    runs.push({ globalOutstandingLimit, maxOutstanding, pauses: pauses.length, syncs: syncs(), readMs });
+  }
+  // A lower limit costs more fsyncs. Neither limit delays the other client beyond the network's 2 ms round trip.
+  expect(runs).toEqual([
+    { globalOutstandingLimit: 1000, maxOutstanding: 1094, pauses: 4, syncs: 9, readMs: '2.03' },
+    { globalOutstandingLimit: 100, maxOutstanding: 353, pauses: 15, syncs: 15, readMs: '2.03' },
+  ]);
+});
+
+test('the log messages for lost data and for too many connections', async () => {
+  const { zoo } = await setUp();
+  await zoo.settle(zoo.stop());
+  const { disk } = zoo.machine.world;
+  for (const name of disk.list(DATA)) disk.remove(`${DATA}/${name}`);
+  await zoo.settle(zoo.restart());
+  await zoo.simulation.runFor(2000);
+  const [, refusal = 'no message'] = /catches up, and logs "(.*?)"/.exec(TEXT.prose) ?? [];
+  expect(logMessageWith(zoo, 'has seen zxid 0x3')).toContain(refusal);
+
+  for (let i = 0; i < 60; i++) await zoo.settle(zoo.connect('w2'));
+  zoo.connect('w2').catch(() => {});
+  await zoo.simulation.runFor(2000);
+  const withoutAddress = (text: string): string => text.replace(/from \S+:\d+:/, 'from …:');
+  expect(withoutAddress(codeBlockWith('maxClientCnxns', LIMITS))).toBe(
+    withoutAddress(logMessageWith(zoo, 'maxClientCnxns')),
+  );
+});
+
+test('four-letter words', async () => {
+  const { zoo } = await setUp();
+  const labels = (text = ''): unknown[] => text.split('\n').map((line) => line.split(':')[0]);
+  expect(labels(codeBlockWith('Latency')).slice(1)).toEqual(
+    labels(String(zoo.server?.executeFourLetterWord('srvr')).trimEnd()),
+  );
+  expect(zoo.server?.executeFourLetterWord('ruok')).toBe('ruok is not executed because it is not in the whitelist.\n');
+});

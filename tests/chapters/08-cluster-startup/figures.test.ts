@@ -1,0 +1,346 @@
+/** Checks the figures and transcripts in this chapter and its page of the manual against the simulated runs that they describe. */
+import { Buffer } from 'node:buffer';
+import { describe, expect, test } from 'vitest';
+import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { peerConfig } from '#08-cluster-startup/config/peer-config.js';
+import { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
+import {
+  QUORUM_PORT,
+  SimulatedEnsemble,
+  type SimulatedMember,
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { Simulation } from '#simulator/world/simulation.js';
+import { chapterText, formatRoundedMs, siteText } from '#tests/harness/chapter-text.node.js';
+
+const TEXT = chapterText('08-cluster-startup');
+const MANUAL = siteText('operations/elections.md');
+const SEEDS = Array.from({ length: 20 }, (_, seed) => seed);
+
+/** Formats a member's state as the chapter's tables do: `FOLLOWING zoo3`, `LEADING`, `down`. */
+function stateOf({ state, leader }: SimulatedMember): string {
+  const name = state === 'down' ? state : state.toUpperCase();
+  return state === 'leading' || leader === null ? name : `${name} zoo${leader}`;
+}
+
+/** Runs until 10,000 ms. By then the server with the highest ID is the leader. */
+async function runUntilTenSeconds(zoo: SimulatedEnsemble): Promise<SimulatedEnsemble> {
+  await zoo.settle(zoo.startAll());
+  await zoo.simulation.runFor(10_000 - zoo.simulation.nowMs);
+  return zoo;
+}
+
+const parseMs = (text = ''): number => Number(text.replaceAll(',', ''));
+
+const messagesOf = ({ machine }: SimulatedMember): string[] => machine.logEntries.map(({ message }) => message);
+
+test('every state transition goes to or from LOOKING', async () => {
+  const changes = new Set<string>();
+  for (const seed of SEEDS) {
+    const zoo = new SimulatedEnsemble({ seed, observers: 1 });
+    const before = new Map<SimulatedMember, string>();
+    zoo.simulation.onEvent(() => {
+      for (const member of zoo.members) {
+        const change = `${before.get(member) ?? 'down'}, ${member.state}`;
+        before.set(member, member.state);
+        if (change !== `${member.state}, ${member.state}`) changes.add(change);
+      }
+    });
+    await zoo.settle(zoo.startAll());
+    const { random, network } = zoo.simulation;
+    for (let fault = 0; fault < 4; fault++) {
+      await zoo.simulation.runFor(random.integer(30_000));
+      const member = zoo.members[random.integer(zoo.members.length)] as SimulatedMember;
+      if (random.withProbability(0.5)) member.crash();
+      else network.isolate(member.machine.name);
+      await zoo.simulation.runFor(random.integer(60_000));
+      network.heal();
+      await zoo.settle(zoo.startAll());
+    }
+    await zoo.untilAgreed();
+  }
+  const expected = ['leading', 'following', 'observing'].flatMap((role) => [
+    `looking, ${role}`,
+    `${role}, looking`,
+    `${role}, down`,
+  ]);
+  expect(changes).toEqual(new Set(['down, looking', ...expected]));
+});
+
+test('the open connections of an idle ensemble', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 7, observers: 1 });
+  const open = new Map<number, string>();
+  zoo.simulation.onEvent((event) => {
+    if (event.kind === 'open') open.set(event.connection, `${event.from} ${event.port} ${event.to}`);
+    if (event.kind === 'close') open.delete(event.connection);
+  });
+  await runUntilTenSeconds(zoo);
+  const connected = (from: string, port: number): string => {
+    const links = [...open.values()].filter((link) => link.startsWith(`${from} ${port} `));
+    const targets = links.map((link) => link.split(' ')[2]).sort();
+    return targets.join(', ') || 'none';
+  };
+  expect(zoo.members.map(({ machine: { name } }) => [name, connected(name, 3888), connected(name, 2888)])).toEqual([
+    ['zoo1', 'none', 'zoo3'],
+    ['zoo2', 'zoo1', 'zoo3'],
+    ['zoo3', 'zoo1, zoo2', 'none'],
+    ['zoo4', 'zoo1, zoo2, zoo3', 'zoo3'],
+  ]);
+});
+
+test('the errors and warnings for a faulty zoo.cfg', () => {
+  const zooCfg = TEXT.fenceAfter('All three machines have the same zoo.cfg').join('\n');
+  const firstDiagnostic = (text: string, myId = '1'): string => {
+    const { disk } = new Simulation({ seed: 1 }).machine('zoo1').world;
+    disk.makeDirectories('/data');
+    const file = myId === '' ? null : disk.open('/data/myid', 'create');
+    file?.writeNow(Buffer.from(myId), 0);
+    file?.close();
+    try {
+      const sources = { file: { name: 'zoo.cfg', text }, properties: {} };
+      return (
+        readConfiguration(sources, { disk, absolutePath: (path) => path.replace(/^(?!\/)/, '/') }).warnings[0] ?? ''
+      );
+    } catch (error) {
+      return (error as Error).message;
+    }
+  };
+  const documented = [
+    ...MANUAL.fenceAfter('exit with code 2, before'),
+    ...MANUAL.fenceAfter('valid but probably unintended'),
+  ];
+  const all = [
+    firstDiagnostic(zooCfg, ''),
+    firstDiagnostic(zooCfg, '4'),
+    firstDiagnostic(zooCfg.replace(/initLimit.*\n/, '')),
+    firstDiagnostic(zooCfg.replace('zoo3:2888:3888', 'zoo3:2888')),
+    firstDiagnostic(`${zooCfg}\nelectionAlg=1`),
+    firstDiagnostic(`${zooCfg}\nsslQuorum=true`),
+    firstDiagnostic(zooCfg.replace(/server\.3.*/, '')),
+    firstDiagnostic(`${zooCfg}\nserver.4=zoo4:2888:3888`),
+    firstDiagnostic(`${zooCfg}\npeerType=observer`),
+    firstDiagnostic(zooCfg.replace('zoo3', 'zoo2')),
+  ];
+  // The manual truncates some of them.
+  expect(documented).toEqual(
+    all.map((line, i) => (documented[i]?.endsWith('…') ? `${line.slice(0, documented[i].length - 1)}…` : line)),
+  );
+});
+
+describe('three servers started one second apart', () => {
+  test('the log of each server', async () => {
+    const zoo = new SimulatedEnsemble({ seed: 7 });
+    const rows: string[][] = [];
+    let attempts = 0;
+    zoo.simulation.onEvent((event) => {
+      if (event.kind === 'connect' && event.from === 'zoo1' && event.port === QUORUM_PORT) attempts++;
+      if (event.kind === 'log') rows.push([formatRoundedMs(event.atMs), event.machine, event.message]);
+      if (event.kind === 'listen') rows.push([formatRoundedMs(event.atMs), event.machine, `listens on ${event.port}`]);
+    });
+    for (const id of [1, 2, 3]) {
+      await zoo.settle(zoo.member(id).start());
+      await zoo.simulation.runFor(id * 1000 - zoo.simulation.nowMs);
+    }
+    const omitted =
+      /does not exist; creating it|cannot open an election connection|^listens on (2181|3888)|^server \d of|^synchronizing/;
+    expect(TEXT.table('| Time (ms) | Server | Event or log message |')).toEqual(
+      rows.filter(([, , message = '']) => !omitted.test(message)),
+    );
+    const at = (name: string, prefix: string): number =>
+      parseMs(rows.find(([, machine, message]) => machine === name && message?.startsWith(prefix))?.[0]);
+    expect(TEXT.prose).toContain(
+      `At ${formatRoundedMs(at('zoo1', 'following'))} ms, \`zoo1\` decides that \`zoo2\` has won`,
+    );
+    expect(attempts).toBe(2);
+  });
+
+  test('which server leads if they start closer together', async () => {
+    const leaderWithStartGap = async (gapMs: number): Promise<string> => {
+      const leaders = new Set<string>();
+      for (const seed of SEEDS) {
+        const zoo = new SimulatedEnsemble({ seed });
+        for (const id of [1, 2, 3]) {
+          void zoo.member(id).start();
+          if (gapMs > 0) await zoo.simulation.runFor(gapMs);
+        }
+        await zoo.untilAgreed();
+        leaders.add(`${zoo.leader?.machine.name}`);
+      }
+      return [...leaders].join();
+    };
+    expect(TEXT.answerTo('start one second apart')).toBe(`${await leaderWithStartGap(1000)}, which started second`);
+    expect(await leaderWithStartGap(300)).toBe('zoo2');
+    expect(await leaderWithStartGap(100)).toBe('zoo3');
+    expect(await leaderWithStartGap(0)).toBe('zoo3');
+  });
+});
+
+test('a restarted server begins in round 1, whichever round it had reached', async () => {
+  const zoo = await runUntilTenSeconds(new SimulatedEnsemble({ seed: 7 }));
+  zoo.member(3).kill();
+  await zoo.simulation.runFor(1000);
+  zoo.member(1).kill();
+  await zoo.settle(zoo.member(1).start());
+  await zoo.simulation.runFor(1000);
+  const rounds = messagesOf(zoo.member(1)).flatMap(
+    (line) => /^looking for a leader, round (\d+)/.exec(line)?.[1] ?? [],
+  );
+  expect(rounds).toEqual(['1', '2', '1']);
+  expect(TEXT.prose).toContain(`a newly started process always begins in round ${rounds.at(-1)}`);
+});
+
+test('a leader whose quorum port is in use', async () => {
+  const failures = new Set<string>();
+  let latestMs = 0;
+  for (const seed of SEEDS) {
+    const zoo = new SimulatedEnsemble({ seed });
+    const { world, logEntries } = zoo.member(3).machine;
+    await zoo.settle(world.network.listen({ host: '', port: QUORUM_PORT }, (connection) => connection.destroy()));
+    await zoo.settle(zoo.startAll());
+    await zoo.simulation.runUntil(() => zoo.member(2).peer?.report.isServing === true);
+    latestMs = Math.max(latestMs, zoo.simulation.nowMs);
+    await zoo.untilAgreed();
+    expect(zoo.leader?.machine.name).toBe('zoo2');
+    const failed = logEntries.filter(({ message }) => / has failed$/.test(message));
+    expect(failed).toHaveLength(1);
+    for (const { cause } of failed) failures.add((cause as Error).message);
+  }
+  expect(failures.size).toBe(1);
+  expect(MANUAL.prose).toContain(`| \`${[...failures][0]}\` |`);
+  expect(TEXT.prose).toContain(
+    `In ${SEEDS.length} runs, \`zoo2\` was serving clients as the leader after at most ${(latestMs / 1000).toFixed(1)} seconds.`,
+  );
+});
+
+test('followers that a firewall blocks from the quorum port', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 7 });
+  const { network } = zoo.simulation;
+  const { listenerAt } = network;
+  network.listenerAt = (machine, port) => (port === QUORUM_PORT ? undefined : listenerAt.call(network, machine, port));
+  await runUntilTenSeconds(zoo);
+  const [, line = 'none'] = /`(stopped following: .*?)`/.exec(MANUAL.prose) ?? [];
+  expect(messagesOf(zoo.member(1)).filter((message) => message.startsWith(line))).not.toEqual([]);
+});
+
+test('a hundred observers that lose their leader', async () => {
+  const peaks: number[] = [];
+  for (const observerElectionDelayMs of [0, peerConfig({}).observerElectionDelayMs]) {
+    const zoo = await runUntilTenSeconds(
+      new SimulatedEnsemble({ seed: 7, observers: 100, peer: { observerElectionDelayMs } }),
+    );
+    const { entries } = zoo.transcript;
+    const perTenMs = new Map<number, number>();
+    zoo.leader?.kill();
+    const before = entries.length;
+    await zoo.simulation.runFor(1000);
+    for (const { kind, atMs } of entries.slice(before)) {
+      const slot = Math.floor(atMs / 10);
+      if (kind === 'message') perTenMs.set(slot, (perTenMs.get(slot) ?? 0) + 1);
+    }
+    peaks.push(Math.max(...perTenMs.values()));
+  }
+  // The most messages in any 10 ms, without and with the jitter.
+  expect(peaks).toEqual([886, 34]);
+});
+
+describe('an unresponsive leader', () => {
+  /** Injects a fault into the leader and returns every state change that follows. */
+  async function rowsAfter(
+    injectFault: (leader: SimulatedMember, zoo: SimulatedEnsemble) => void,
+  ): Promise<string[][]> {
+    const zoo = await runUntilTenSeconds(new SimulatedEnsemble({ seed: 7 }));
+    const rows = new Map<string, string[]>();
+    let last = `${zoo.members.map(stateOf)}`;
+    zoo.simulation.onEvent(({ atMs }) => {
+      const states = zoo.members.map(stateOf);
+      if (`${states}` !== last) rows.set(formatRoundedMs(atMs), states);
+      last = `${states}`;
+    });
+    injectFault(zoo.leader as SimulatedMember, zoo);
+    await zoo.simulation.runFor(60_000);
+    return [...rows].map(([at, states]) => [at, ...states]);
+  }
+
+  test('keeps its role after a 9 s pause, and briefly overlaps with its successor after a 15 s pause', async () => {
+    expect(await rowsAfter(({ machine }) => machine.freeze(9000))).toEqual([]);
+    const rows = await rowsAfter(({ machine }) => machine.freeze(15_000));
+    const [first, ...documented] = TEXT.table('| Time (ms) | `zoo1` | `zoo2` | `zoo3` |');
+    expect(first).toEqual([
+      formatRoundedMs(10_000),
+      'FOLLOWING zoo3',
+      'FOLLOWING zoo3',
+      `LEADING, paused until ${formatRoundedMs(25_000)}`,
+    ]);
+    expect(documented.map((cells) => cells.map((cell) => cell.replaceAll('*', '')))).toEqual(rows);
+    const [from, to] = rows.slice(-3).map(([at]) => parseMs(at)) as [number, number];
+    expect(TEXT.prose).toContain(
+      `For more than ${Math.floor((to - from) / 1000)} seconds, two servers are in the LEADING state`,
+    );
+  });
+
+  test('steps down on its own when it is partitioned', async () => {
+    const rows = await rowsAfter(({ machine }, zoo) => zoo.simulation.network.isolate(machine.name));
+    expect(rows.at(-1)?.at(-1)).toBe('LOOKING');
+    expect(Math.round(parseMs(rows.at(-1)?.[0]) / 1000)).toBe(20);
+  });
+});
+
+test('two of five servers stay in LOOKING until a third one restarts', async () => {
+  const zoo = await runUntilTenSeconds(new SimulatedEnsemble({ seed: 7, participants: 5 }));
+  for (const id of [3, 4, 5]) zoo.member(id).crash();
+  await zoo.simulation.runFor(3_600_000);
+  expect(zoo.members.map(stateOf)).toEqual(['LOOKING', 'LOOKING', 'down', 'down', 'down']);
+  const retryIntervals = messagesOf(zoo.member(1)).flatMap(
+    (line) => /next notification timeout is (\d+) ms/.exec(line)?.[1] ?? [],
+  );
+  expect(TEXT.prose).toContain(`at growing intervals, up to ${Number(retryIntervals.at(-1)) / 1000} seconds`);
+  const restartMs = zoo.simulation.nowMs;
+  await zoo.settle(zoo.member(3).start());
+  await zoo.untilAgreed();
+  expect(Math.round(zoo.simulation.nowMs - restartMs)).toBe(208);
+});
+
+test('an ensemble of one', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 7, participants: 1 });
+  await zoo.settle(zoo.startAll());
+  const startMs = zoo.simulation.nowMs;
+  await zoo.untilAgreed();
+  expect(Math.round(zoo.simulation.nowMs - startMs)).toBe(200);
+});
+
+test('zoo2 misconfigured with the myid of zoo1', async () => {
+  const run = async (quorumListenOnAllIps: boolean) => {
+    const zoo = new SimulatedEnsemble({ seed: 7, peer: { quorumListenOnAllIps } });
+    const misconfigured = new QuorumPeer(zoo.member(2).machine.world, { ...zoo.configuration, myId: serverId(1n) });
+    await zoo.settle(Promise.all([zoo.member(1).start(), misconfigured.start(), zoo.member(3).start()]));
+    await zoo.simulation.runFor(60_000);
+    expect(zoo.members.map(stateOf)).toEqual(['FOLLOWING zoo3', 'down', 'LEADING']);
+    return { zoo, misconfigured };
+  };
+  const { misconfigured } = await run(false);
+  expect(MANUAL.fenceAfter('exits with code 14')).toEqual([(await misconfigured.failed).message]);
+  const { zoo, misconfigured: other } = await run(true);
+  expect(other.state).toBe('looking');
+  const lines = messagesOf(zoo.member(2)).filter((line) => /^zoo1:\d+ connected to the election port/.test(line));
+  expect(MANUAL.fenceAfter('or the clone logs this')).toEqual(lines);
+});
+
+test('a restarted follower receives what it missed, and rejoins in the same epoch', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 7, observers: 1 });
+  const lines: string[] = [];
+  zoo.simulation.onEvent((event) => {
+    const isRoleMessage = event.kind === 'log' && /^synchronizing|serving clients/.test(event.message);
+    if (isRoleMessage) lines.push(`${event.machine}: ${event.message}`);
+  });
+  await runUntilTenSeconds(zoo);
+  const client = await zoo.settle(zoo.connect('w1'));
+  await zoo.settle(client.create('/payout'));
+  zoo.member(1).crash();
+  for (let node = 0; node < 10; node++) await zoo.settle(client.create(`/payout/${node}`));
+  await zoo.settle(zoo.member(1).start());
+  await zoo.simulation.runFor(1000);
+  expect(lines.slice(-2)).toEqual([
+    'zoo3: synchronizing follower 1: sending 10 transactions',
+    'zoo1: serving clients as follower, in epoch 1',
+  ]);
+});

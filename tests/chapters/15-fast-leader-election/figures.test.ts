@@ -1,0 +1,161 @@
+/** Checks this chapter's figures and prediction answers against the simulated runs that they describe. */
+import { expect, test } from 'vitest';
+import type { Vote } from '#14-leader-election/vote.js';
+import { encodeNotification } from '#15-fast-leader-election/notification.js';
+import type { PlannedServer } from '#simulator/cluster/election/election-plan.js';
+import type { ElectionEntry, ElectionMessageEntry } from '#simulator/cluster/election/election-transcript.js';
+import { SimulatedElection } from '#simulator/cluster/election/simulated-election.js';
+import { type ElectionAction, ElectionRun } from '#simulator/player/election-run.js';
+import type { ElectionScenario } from '#simulator/player/election-scenario.js';
+import { electionScenarios } from '#simulator/player/election-scenarios.js';
+import { chapterText, formatRoundedMs } from '#tests/harness/chapter-text.node.js';
+import { proves } from '#tests/harness/proves.js';
+
+const TEXT = chapterText('15-fast-leader-election');
+
+const voters = (count: number, of: (id: number) => Partial<PlannedServer> = () => ({})): PlannedServer[] =>
+  Array.from({ length: count }, (_, index) => ({
+    id: index + 1,
+    role: 'participant',
+    epoch: 1,
+    transactions: 5,
+    startMs: 0,
+    pastRounds: 0,
+    ...of(index + 1),
+  }));
+
+const calm = (servers: PlannedServer[]) => new SimulatedElection({ seed: 15, network: 'ideal', servers });
+
+const scenario = (name: string, actions: { afterFrame: number; action: ElectionAction }[] = []) =>
+  ElectionRun.of(electionScenarios[name] as ElectionScenario, { seed: 15, actions });
+
+const isNotification = (entry: ElectionEntry): entry is ElectionMessageEntry =>
+  entry.kind === 'message' && entry.vote !== null;
+
+const by = (machine: string) => (entry: ElectionEntry) =>
+  (entry.kind === 'message' ? entry.from : entry.machine) === machine;
+
+test('the five-server panel, and a leader that starts a new election', async () => {
+  const { entries, frames } = await scenario('five-peers');
+  const agreed = frames.find(({ servers }) => servers.every(({ status }) => status === 'votes 5'));
+  const lastMs = entries.filter(isNotification).at(-1)?.atMs ?? Number.NaN;
+  const decided = entries.find(({ atMs }) => atMs > lastMs);
+  expect(TEXT.prose).toContain(
+    `Within ${agreed?.atMs} ms, all five servers vote for server 5, and by ${lastMs} ms they have all exchanged those votes. ` +
+      `The network is then silent for ${(decided?.atMs ?? 0) - lastMs} ms`,
+  );
+  const reelection = { afterFrame: frames.length - 1, action: { kind: 'new election', server: 5 } } as const;
+  const { leader } = (await scenario('five-peers', [reelection])).zoo;
+  // A leader that has stepped down does not resend the vote that its former followers missed.
+  expect([leader?.id, leader?.vote?.electionEpoch]).toEqual([4n, 2n]);
+});
+
+test('the byte-by-byte notification', async () => {
+  const { entries, zoo } = await scenario('five-peers');
+  const vote = entries.filter(isNotification).find(by('zk5'))?.vote as Vote;
+  const config = zoo.verifier.toText();
+  const bytes = encodeNotification({ vote, config });
+  const sizeBytes = bytes.length - config.length;
+  const [, documented = ''] = /```text\n(0{8} [\s\S]*?)```/.exec(TEXT.source) ?? [];
+  const fields = documented.trim().split('\n').slice(0, -1);
+  expect(fields.map((line) => line.split(' ')[0]).join('')).toBe(bytes.toString('hex', 0, sizeBytes));
+  expect(documented).toContain(`proposed leader: ${vote.leader}\n`);
+  expect(documented).toContain(`\n${config.split('\n')[0]} …  ${config.split('\n').at(-1)}\n`);
+  expect(TEXT.prose).toContain(`A notification consists of ${sizeBytes} bytes followed by the sender's configuration`);
+});
+
+test('a later epoch wins', async () => {
+  const zoo = calm(voters(5, (id) => (id === 2 ? { epoch: 2, transactions: 0 } : { transactions: 9 })));
+  await zoo.runUntilSettled();
+  expect(TEXT.answerTo('Server 2 is in epoch 2')).toContain(
+    `Server ${zoo.leader?.id} leads, and no committed write is lost`,
+  );
+});
+
+test('how late server 5 can start and still win', async () => {
+  for (const network of ['ideal', 'normal'] as const) {
+    for (let seed = 0; seed < 30; seed++) {
+      for (const [startMs, winner] of [
+        [200, 5n],
+        [205, 4n],
+      ] as const) {
+        const zoo = new SimulatedElection({ seed, network, servers: voters(5, (id) => (id === 5 ? { startMs } : {})) });
+        await zoo.runUntilSettled();
+        expect(zoo.leader?.id).toBe(winner);
+      }
+    }
+  }
+  expect(TEXT.answerTo('Five servers have identical logs')).toBe('After about 200 ms');
+});
+
+test('the number of notifications', async () => {
+  const counts: number[] = [];
+  for (const count of [3, 5, 7]) {
+    const zoo = calm(voters(count));
+    await zoo.simulation.runUntil(() => [...zoo.servers.values()].every(({ vote }) => vote !== null));
+    counts.push(zoo.transcript.entries.filter(isNotification).length);
+  }
+  expect(TEXT.prose).toContain(
+    `exchange ${counts[0]} notifications, five exchange ${counts[1]}, and seven exchange ${counts[2]}.`,
+  );
+});
+
+test('the connect-back handshake between two servers', async () => {
+  const zoo = calm(voters(2, (id) => (id === 1 ? { startMs: 100 } : {})));
+  await zoo.simulation.runFor(200);
+  const lines = zoo.transcript.entries.flatMap((entry) =>
+    entry.kind === 'message' ? `${entry.from}->>${entry.to}: ${entry.text.replace(/ \(.*/, '')}` : [],
+  );
+  const diagram = TEXT.source.split('\n').map((line) => line.trim());
+  expect(diagram.filter((line) => line.includes('->>'))).toEqual(lines);
+});
+
+test('a late server follows the established leader despite a later round and a longer log', async () => {
+  const late = { startMs: 5000, transactions: 99, pastRounds: 7 };
+  const zoo = calm(voters(5, (id) => (id === 5 ? late : {})));
+  await zoo.simulation.runFor(5100);
+  const { entries } = zoo.transcript;
+  const decided = entries.findIndex((entry) => by('zk5')(entry) && entry.text.startsWith('follows'));
+  const exchange = entries
+    .slice(0, decided + 1)
+    .filter((entry) => entry.atMs > 5000 && (entry.kind === 'server' || isNotification(entry)))
+    .filter((entry) => !/zk[23]/.test(zoo.transcript.text([entry])));
+  // The replies carry the leader's new epoch, but the zxid and round with which it was elected.
+  expect(zoo.transcript.text(exchange)).toContain('zk1 -> zk5  round 1, follows 4 (epoch 2, zxid 0x100000005)');
+  expect(zoo.transcript.text(exchange)).toContain('zk4 -> zk5  round 1, leads as 4 (epoch 2, zxid 0x100000005)');
+  // One round trip, and no finalize wait.
+  expect((exchange.at(-1)?.atMs ?? 0) - (exchange[0]?.atMs ?? 0)).toBe(2);
+  proves('EL-14');
+  const { leader, electionEpoch } = zoo.server(5).vote ?? {};
+  expect(TEXT.answerTo('Servers 1 to 4 were restarted')).toBe(
+    `Server 5 follows server ${leader}, in round ${electionEpoch}`,
+  );
+});
+
+test('the partitioned leader', async () => {
+  const { entries } = await scenario('leader-isolated');
+  const at = (machine: string, text: string): number =>
+    entries.find((entry) => by(machine)(entry) && entry.text === text)?.atMs ?? Number.NaN;
+  const steppedDownMs = at('zk3', 'returns to LOOKING: lost its quorum of followers');
+  const partitionedNotifications = entries.filter(
+    (entry) => isNotification(entry) && by('zk3')(entry) && entry.atMs >= steppedDownMs,
+  );
+  const healedMs = at('zk3', 'reachable again');
+  const timesMs = [...new Set(partitionedNotifications.map(({ atMs }) => atMs))].filter((atMs) => atMs < healedMs);
+  const intervalsMs = timesMs.slice(1).map((atMs, index) => Math.round(atMs - (timesMs[index] as number)));
+  expect(intervalsMs).toEqual([200, 400, 800, 1600]);
+  expect(TEXT.table('| Time (ms) | Event |')).toEqual([
+    [formatRoundedMs(at('zk3', 'isolated from all other servers')), 'The partition isolates server 3, the leader.'],
+    [
+      formatRoundedMs(at('zk1', 'returns to LOOKING: the leader timed out')),
+      'Servers 1 and 2 time out, four seconds after the last ping, and start round 2.',
+    ],
+    [formatRoundedMs(at('zk1', 'follows server 2, round 2')), 'Server 1 follows server 2.'],
+    [formatRoundedMs(at('zk2', 'synchronized, epoch 3')), 'Server 2 leads in epoch 3.'],
+    [formatRoundedMs(steppedDownMs), 'Server 3 steps down after four seconds without a quorum.'],
+    [formatRoundedMs(healedMs), 'The partition heals.'],
+    [formatRoundedMs(at('zk3', 'follows server 2, round 2')), 'Server 3 follows server 2.'],
+  ]);
+  const bothLeadMs = steppedDownMs - at('zk2', 'leads, round 2');
+  expect(TEXT.prose).toContain(`For ${(bothLeadMs / 1000).toFixed(1)} seconds, two servers are in the LEADING state.`);
+});

@@ -1,0 +1,210 @@
+/** Tests the JVM flags in java.env and zookeeper-env.sh. */
+import { execFileSync } from 'node:child_process';
+import { chmodSync, chownSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { readEnvFile } from '#07-standalone-startup/config/env-file.js';
+import type { Environment } from '#07-standalone-startup/config/jvm-flags.js';
+import { findShells, type Shells } from '#commands/jvm-environment/source-scripts.node.js';
+import { loadJvmProperties, loadServerJvmProperties } from '#commands/jvm-environment.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
+
+const installed = findShells(process.env);
+const LOGIN = 'zookeeper.sessionRequireClientSASLAuth';
+const FLAG = `-D${LOGIN}=true`;
+const REQUIRED = { values: { [LOGIN]: 'true' }, warnings: [] };
+
+function configDirWith(files: Record<string, string>): string {
+  const dir = createTempDirectory();
+  onTestFinished(() => removeTempDirectory(dir));
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(dir, name)), { recursive: true });
+    writeFileSync(join(dir, name), text);
+  }
+  return dir;
+}
+
+function load(
+  configDir: string | null,
+  environment: Environment = {},
+  overridden: string[] = [],
+  shells: Shells = installed,
+) {
+  const warnings: string[] = [];
+  const options = { environment, program: 'server', configDir, overridden, shells } as const;
+  const properties = loadJvmProperties(options, { warn: (message) => warnings.push(message) });
+  return { values: Object.fromEntries([...properties].map(([name, { value }]) => [name, value])), warnings };
+}
+
+test('java.env follows zookeeper-env.sh, and ZOOCFGDIR overrides the directory of zoo.cfg', () => {
+  const dir = configDirWith({
+    'zookeeper-env.sh': 'SERVER_JVMFLAGS="-Da=1 -Db=1"\nCLIENT_JVMFLAGS=-Dzookeeper.ssl.crl=true',
+    'java.env': 'export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -Db=$ZOOCFGDIR"',
+  });
+  const expected = { values: { a: '1', b: dir, c: '3' }, warnings: [] };
+  expect(load(dir, { JVMFLAGS: '-Dc=3' })).toEqual(expected);
+  expect(load(configDirWith({}), { JVMFLAGS: '-Dc=3', ZOOCFGDIR: dir })).toEqual(expected);
+});
+
+describe.skipIf(installed.bash === undefined)('with Bash', () => {
+  test.each([
+    `export "SERVER_JVMFLAGS=${FLAG}"`,
+    `for f in ${FLAG}; do SERVER_JVMFLAGS="$SERVER_JVMFLAGS $f"; done`,
+    `# a comment \\\nSERVER_JVMFLAGS=${FLAG}`,
+    `set -eux; a=(-Xmx1g ${FLAG}); declare JVMFLAGS="\${a[*]}"; echo done`,
+    `[[ $1 = start && -f $ZOOCFG ]] && JVMFLAGS=${FLAG}\n[ -f none ] && JVMFLAGS=`,
+    `\ufeffV=tr\r\nJVMFLAGS="-D${LOGIN}=$V"\\\r\nue\r\nreturn 1\r\nJVMFLAGS=\r\n`,
+    '. "$(dirname "$BASH_SOURCE")/more.sh"',
+    '. "$ZOOBINDIR/../conf/more.sh"',
+    'JVMFLAGS=$(cat "$ZOOKEEPER_PREFIX/flags")',
+    'JVMFLAGS=@$ZOOKEEPER_PREFIX/flags',
+  ])('%j requires a login', (text) => {
+    const root = configDirWith({
+      'conf/java.env': text,
+      'conf/zoo.cfg': '',
+      'conf/more.sh': `JVMFLAGS=${FLAG}`,
+      flags: FLAG,
+    });
+    expect(load(join(root, 'conf'))).toEqual(REQUIRED);
+  });
+
+  test.each([
+    ['fi -Dpassword=hunter2', 'syntax error'],
+    ['exec 2>/dev/null\nfi', 'did not run to its end'],
+    ['. "$ZOOCFGDIR/broken.sh"; true', 'unexpected EOF'],
+    ['exit 0', 'it ends the shell'],
+    ['JVMFLAGS=-Xmx1g -Dzookeeper.ssl.keyStore.password=hunter2', 'command not found'],
+    [`JVMFLAGS=-D${LOGIN}=$(cat none)`, `names -D${LOGIN}, but`],
+    ['A\0=\0', 'NUL'],
+  ])('%j prevents startup, and the error shows no password', (text, reason) => {
+    const dir = configDirWith({ 'java.env': text, 'broken.sh': 'A="' });
+    expect(() => load(dir)).toThrow(new RegExp(`^(?!.*hunter2).*java.env .*${reason}`));
+  });
+
+  test.each([
+    ['JVMFLAGS=$(cat none)', 'reported: cat: none'],
+    [`SERVER_JVM_FLAGS=${FLAG}`, `names -D${LOGIN}, but`],
+  ])('%j causes a warning', (text, warning) => {
+    expect(load(configDirWith({ 'java.env': text })).warnings).toEqual([expect.stringContaining(warning)]);
+  });
+
+  test('a value that a script fails to compute may be given as an option', () => {
+    const dir = configDirWith({ 'java.env': `JVMFLAGS=-D${LOGIN}=$(cat none)` });
+    expect(load(dir, {}, [LOGIN]).warnings).toHaveLength(1);
+  });
+
+  test.runIf(process.geteuid?.() === 0)("another user's script in a shared directory is not run", () => {
+    const dir = configDirWith({ 'java.env': `JVMFLAGS=${FLAG}` });
+    chownSync(join(dir, 'java.env'), 1234, 1234);
+    expect(load(dir)).toEqual(REQUIRED);
+    chmodSync(dir, 0o1777);
+    expect(() => load(dir)).toThrow('belongs to another user');
+  });
+
+  test('a dangling link prevents startup', () => {
+    const dir = configDirWith({});
+    symlinkSync('none', join(dir, 'java.env'));
+    expect(() => load(dir)).toThrow(/cannot read .*java.env/);
+  });
+
+  test('whatever the reader of plain assignments accepts has the same value in Bash', () => {
+    const unit = fc.constantFrom(
+      ...'"\'\\$;#=\n x{},*',
+      '\\\n',
+      '$A',
+      '$B',
+      `\${B-y}`,
+      `\${B:-y z}`,
+      ' B=',
+      ' A+=',
+      '"$A"',
+      '\nexport A=',
+    );
+    const cases = fc.sample(fc.string({ unit, maxLength: 9 }), 3000).flatMap((rest) => {
+      const text = `A=1;A=${rest}\n`;
+      try {
+        return [{ text, value: readEnvFile({ name: '', text }, {}).A }];
+      } catch {
+        return [];
+      }
+    });
+    const loop = 'for text; do unset A B x; eval "$text"; printf "%s\\0" "$A"; done';
+    const values = execFileSync('bash', ['--norc', '-c', loop, 'bash', ...cases.map(({ text }) => text)])
+      .toString()
+      .split('\0');
+    expect(cases.length).toBeGreaterThan(500);
+    expect(cases).toEqual(cases.map(({ text }, i) => ({ text, value: values[i] })));
+  });
+});
+
+test.skipIf(installed.sh === undefined)('without Bash, sh runs a script, and every error prevents startup', () => {
+  const loadWithSh = (text: string) => load(configDirWith({ 'java.env': text }), {}, [], { sh: installed.sh });
+  expect(loadWithSh(`JVMFLAGS+=${FLAG}`)).toEqual(REQUIRED);
+  expect(loadWithSh(`export "JVMFLAGS=${FLAG}"\r\n`)).toEqual(REQUIRED);
+  expect(() => loadWithSh('no-such-builtin')).toThrow('install bash');
+});
+
+test('without a shell, only plain assignments are accepted', () => {
+  const loadPlain = (text: string) => load(configDirWith({ 'java.env': text }), {}, [], {});
+  expect(loadPlain(`\ufeffexport JVMFLAGS="${FLAG}"\r\n`)).toEqual(REQUIRED);
+  expect(() => loadPlain('. more.sh')).toThrow('line 1 is not a plain assignment');
+});
+
+test('an overwritten variable still requires a login, but no longer bypasses ACLs', () => {
+  const dir = configDirWith({ 'java.env': 'JVMFLAGS=-Xmx1g' });
+  expect(load(dir, { JVMFLAGS: `${FLAG} -Dzookeeper.skipACL=yes` })).toEqual({
+    ...REQUIRED,
+    warnings: [expect.stringContaining('still applies'), expect.stringContaining('has no effect')],
+  });
+});
+
+test("finds Debian's defaults, and a java.env to which zookeeper-env.sh points", () => {
+  const etc = configDirWith({ 'zookeeper/conf/environment': 'JAVA_OPTS=', 'default/zookeeper': `JAVA_OPTS=${FLAG}` });
+  expect(load(join(etc, 'zookeeper/conf'))).toEqual(REQUIRED);
+  expect(load(configDirWith({ 'zookeeper-env.sh': 'ZOOCFGDIR+=/site', 'site/java.env': `JVMFLAGS=${FLAG}` }))).toEqual(
+    REQUIRED,
+  );
+});
+
+test('reads options files and ZOO_DATADIR_AUTOCREATE_DISABLE', () => {
+  const dir = configDirWith({ args: '# -Dz=1\n-Da="x #\\\n  y\\\\" -Db=2 # -Db=3', options: "-Dc='x y'" });
+  const environment = {
+    JVMFLAGS: `@${dir}/args`,
+    KAFKA_HEAP_OPTS: `-XX:VMOptionsFile=${dir}/options`,
+    ZOO_DATADIR_AUTOCREATE_DISABLE: '1',
+  };
+  expect(load(null, environment).values).toEqual({
+    a: 'x #y\\',
+    b: '2',
+    c: 'x y',
+    'zookeeper.datadir.autocreate': 'false',
+  });
+  expect(() => load(null, { JVMFLAGS: `@${dir}/none` })).toThrow('JVMFLAGS: cannot read the options file');
+});
+
+test("a server reads Kafka's EXTRA_ARGS, and JAVA_OPTS only in Debian's layout", () => {
+  const names = (files: Record<string, string>): string[] => {
+    const environment = { JAVA_OPTS: '-Dinherited=1', EXTRA_ARGS: '-name zookeeper -Dextra=1' };
+    const configFile = join(configDirWith(files), 'zoo.cfg');
+    return [...loadServerJvmProperties({ environment, configFile, overridden: [] }, { warn() {} }).keys()].sort();
+  };
+  expect(names({})).toEqual(['extra']);
+  expect(names({ environment: 'JAVA_OPTS="-Dassigned=1"' })).toEqual(['assigned', 'extra', 'inherited']);
+});
+
+test('a flag that stray quotes hide causes a warning', () => {
+  expect(load(null, { JVMFLAGS: `"${FLAG}"` }).warnings).toEqual([
+    expect.stringContaining(`JVMFLAGS names -D${LOGIN}`),
+  ]);
+});
+
+test.skipIf(installed.sh === undefined)('a server runs the java.env next to its zoo.cfg', async () => {
+  const dir = configDirWith({ 'java.env': 'umask 027; SERVER_JVMFLAGS="-Xmx1g -Dzookeeper.ssl.crl=true"' });
+  await using server = await startZoowalkProcess({ configFile: join(dir, 'zoo.cfg') });
+  expect(server.logText()).toContain(`SERVER_JVMFLAGS in ${join(dir, 'java.env')}: -Dzookeeper.ssl.crl has no effect`);
+  expect(await sendFourLetterWord(server.port, 'ruok')).toBe('imok');
+  expect(statSync(server.dataDir).mode & 0o777).toBe(0o750);
+});

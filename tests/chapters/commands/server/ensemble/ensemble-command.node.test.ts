@@ -1,0 +1,106 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { expect, onTestFinished, test } from 'vitest';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { exitStatusAfter, isWindows } from '#tests/harness/platform.node.js';
+import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
+import { eventually } from '#tests/processes/ensemble-under-test.node.js';
+
+const program = fileURLToPath(new URL('../../../../../dist/zoowalk.js', import.meta.url));
+
+/** The client, quorum, election and admin ports of three servers, relative to `--port`. */
+const PORT_OFFSETS = [0, 707, 1707, 2707].flatMap((offset) => [offset, offset + 1, offset + 2]);
+
+function createWorkDir(): string {
+  const dir = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
+  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
+  return dir;
+}
+
+/** Starts the command without a terminal and collects its output. */
+async function startCommand() {
+  const port = await freePort(PORT_OFFSETS);
+  const child = spawnManaged(process.execPath, [program, 'ensemble', '--port', String(port)], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+    cwd: createWorkDir(),
+  });
+  const lines: string[] = [];
+  if (child.stdout) createInterface({ input: child.stdout }).on('line', (line) => lines.push(line));
+  const exited = new Promise<number | null>((resolve) => child.once('exit', resolve));
+  onTestFinished(async () => {
+    child.kill('SIGINT');
+    await exited;
+  });
+  const waitForLine = (line: RegExp): Promise<string> => {
+    const from = lines.length;
+    const found = () => lines.slice(from).find((one) => line.test(one));
+    return eventually(
+      `the output matches ${line}`,
+      () => found() !== undefined,
+      () => lines.join('\n'),
+    ).then(() => found() ?? '');
+  };
+  return { port, child, lines, exited, waitForLine };
+}
+
+test('without a terminal, prints state changes, reads commands from stdin, and stops its servers on exit', async ({
+  skip,
+}) => {
+  const { port, child, lines, exited, waitForLine } = await startCommand();
+  const page = waitForLine(/^Page: /);
+  const leader = /^server (\d): leader, epoch 1$/.exec(await waitForLine(/leader, epoch 1/))?.[1];
+  const fetchPage = async (): Promise<string> => (await fetch((await page).replace('Page: ', ''))).text();
+  await eventually('the status page shows a healthy ensemble', async () =>
+    (await fetchPage()).includes(`Server ${leader} is the leader, and all servers are in sync`),
+  );
+  const down = waitForLine(new RegExp(`^server ${leader}: down$`));
+  const next = waitForLine(/leader, epoch 2/);
+  child.stdin?.write(`kill ${leader}\n`);
+  await down;
+  await next;
+  const follows = waitForLine(new RegExp(`^server ${leader}: follower, epoch 2$`));
+  child.stdin?.write(`start ${leader}\nfeed 1\n`);
+  await follows;
+  expect(lines).toContain(
+    'invalid command: expected one of kill, start, cut, heal, followed by a server ID from 1 to 3',
+  );
+  const client = await connect(`127.0.0.1:${port}`);
+  await client.create('/a');
+  await client.close();
+  child.kill('SIGINT');
+  expect(await exited).toBe(exitStatusAfter('SIGINT').exitCode);
+  skip(isWindows, 'SIGINT kills the process at once, as in the next test');
+  for (const offset of [0, 1, 2]) expect(await isRefused(port + offset)).toBe(true);
+});
+
+test('the servers exit even if the command is killed', async () => {
+  const { port, child, exited, waitForLine } = await startCommand();
+  await waitForLine(/leader, epoch 1/);
+  child.kill('SIGKILL');
+  await exited;
+  for (const offset of [0, 1, 2])
+    await eventually(`server ${offset + 1} has exited`, async () => isRefused(port + offset));
+});
+
+const isRefused = (port: number): Promise<boolean> =>
+  sendFourLetterWord(port, 'ruok').then(
+    () => false,
+    (error: Error) => error.message.includes('ECONNREFUSED'),
+  );
+
+test('reports a port in use and an invalid count', async () => {
+  const { port, waitForLine } = await startCommand();
+  await waitForLine(/leader, epoch 1/);
+  const second = await runProgram(process.execPath, [program, 'ensemble', '--port', String(port)], {
+    cwd: createWorkDir(),
+  });
+  expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/127.0.0.1:\d+: address already in use/) });
+  expect(second.stderr).toContain('If a port is already in use, choose a different range with --port.');
+  const wrong = await runProgram(process.execPath, [program, 'ensemble', 'three']);
+  expect(wrong).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('Expected an integer from 2 to 9.') });
+});

@@ -1,0 +1,42 @@
+/** Runs the site's pytest and JUnit examples in a directory that has only them and a copy of the executable. */
+import { copyFileSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { siteExample } from '#tests/harness/site-example.node.js';
+import { jvmOptions } from '#tests/peers/java.node.js';
+import { javaBinary, peers, systemPython } from '#tests/peers/peers.node.js';
+import { runProgram } from '#tests/processes/child-process.node.js';
+
+/** Creates the project, and returns a function that runs a program in it and returns its standard output. */
+function createProject(files: readonly string[]): (command: string, args: readonly string[]) => Promise<string> {
+  const cwd = createTempDirectory();
+  onTestFinished(() => removeTempDirectory(cwd));
+  copyFileSync(new URL('../../../../../dist/zoowalk.js', import.meta.url), join(cwd, 'zoowalk.js'));
+  for (const file of files) writeFileSync(join(cwd, file), siteExample(file));
+  const env = { PATH: `${dirname(process.execPath)}${delimiter}${process.env.PATH}` };
+  return async (command, args) => {
+    const { exitCode, stdout, stderr } = await runProgram(command, args, { cwd, env });
+    expect(exitCode, `${stdout}${stderr}`).toBe(0);
+    return stdout;
+  };
+}
+
+describeWithPeers([peers.kazoo, peers.pytest], 'Python', () => {
+  test('the pytest example passes', async () => {
+    const run = createProject(['conftest.py', 'test_leader.py']);
+    expect(await run(systemPython, ['-m', 'pytest'])).toContain(' 1 passed');
+  });
+});
+
+describeWithPeers([peers.apacheServer, peers.jdk, peers.junit, peers.jackson], 'Java', () => {
+  test('the JUnit example passes', async () => {
+    const sources = ['Zoowalk.java', 'LeaderTest.java'];
+    const run = createProject(sources);
+    const jvm = jvmOptions(['.']);
+    await run(javaBinary, [...jvm, 'com.sun.tools.javac.Main', ...sources]);
+    const launcher = ['org.junit.platform.console.ConsoleLauncher', 'execute', '--select-class', 'LeaderTest'];
+    expect(await run(javaBinary, [...jvm, ...launcher])).toContain(' 2 tests successful');
+  });
+});

@@ -1,0 +1,260 @@
+/** Tests of the shell features that go beyond Apache's shell, run in process. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { connect } from '#10-client-cnxn/api/connect.node.js';
+import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
+import { Shell } from '#commands/shell/shell.js';
+import { proves } from '#tests/harness/proves.js';
+import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
+
+let server: RunningServer;
+let directory: string;
+const [stdout, stderr]: [string[], string[]] = [[], []];
+
+beforeAll(async () => {
+  server = await startServer({ port: 0 });
+  directory = mkdtempSync(join(tmpdir(), 'zoowalk-shell-'));
+});
+afterAll(async () => {
+  await server.close();
+  rmSync(directory, { recursive: true, force: true });
+});
+beforeEach(() => {
+  for (const lines of [stdout, stderr]) lines.length = 0;
+});
+
+async function open({ json = false, printWatches = false } = {}): Promise<Shell> {
+  const shell = new Shell({
+    json,
+    printWatches,
+    version: 'of the test',
+    connect: (host, watcher) => connect(host, { watcher }),
+    print: (line) => stdout.push(...line.split('\n')),
+    printStderr: (line) => stderr.push(line),
+    files: {
+      read: (path) => readFile(path, 'utf8'),
+      write: (path, lines) => writeFile(path, lines),
+    },
+  });
+  await shell.connect(`${server.host}:${server.port}`);
+  onTestFinished(() => shell.close());
+  return shell;
+}
+
+/** Executes the lines and returns their standard output. */
+async function execute(shell: Shell, ...lines: string[]): Promise<string[]> {
+  stdout.length = 0;
+  for (const line of lines) await shell.executeLine(line);
+  return [...stdout];
+}
+
+test('tree prints a subtree and marks unreadable nodes', async () => {
+  const shell = await open();
+  await execute(
+    shell,
+    'create /t root',
+    'create /t/a',
+    'create /t/a/x "two\nlines"',
+    'create /t/b',
+    'create /t/c "" world:anyone:c',
+  );
+  expect(await execute(shell, 'tree /t')).toEqual([
+    '/t  root',
+    '├─ a',
+    '│  └─ x  two lines',
+    '├─ b',
+    '└─ c  (no read permission)',
+  ]);
+  await execute(shell, 'tree /nothing');
+  expect(stderr.at(-1)).toBe('Node does not exist: /nothing');
+  expect(shell.exitCode).toBe(1);
+});
+
+test('a subtree can be exported and then imported at another path', async () => {
+  const shell = await open();
+  const file = join(directory, 'payout.jsonl');
+  await execute(shell, 'create /payout batch=7', 'create /payout/config', 'create -e /payout/leader w1');
+  await execute(
+    shell,
+    'set -b /payout/config /w==',
+    'create /payout/closed x world:anyone:cdr',
+    `export /payout ${file}`,
+  );
+  expect(stderr.at(-1)).toBe(`Exported 3 nodes to ${file}`);
+  expect(readFileSync(file, 'utf8').split('\n')).toEqual([
+    '{"path":"/payout","data":"batch=7"}',
+    '{"path":"/payout/closed","data":"x","acl":["world:anyone:cdr"]}',
+    '{"path":"/payout/config","data":{"base64":"/w=="}}',
+    '',
+  ]);
+  await execute(shell, `import ${file} /old/payout`);
+  expect(await execute(shell, 'get /old/payout', 'get -b /old/payout/config', 'getAcl /old/payout/closed')).toEqual([
+    'batch=7',
+    '/w==',
+    "'world,'anyone",
+    ': cdr',
+  ]);
+  await execute(shell, `import ${file} /old/payout`);
+  expect(stderr.at(-1)).toContain('/old/payout already exists');
+  await execute(shell, 'set /payout batch=8', `import -f ${file}`);
+  expect(await execute(shell, 'get /payout')).toEqual(['batch=7']);
+  writeFileSync(file, '{"path":"/a","data":"x"}\nnonsense\n');
+  await execute(shell, `import ${file}`);
+  expect(stderr.at(-1)).toContain(`${file}, line 2 is not a valid node`);
+  expect(await execute(shell, 'stat /a')).toEqual([]);
+});
+
+test('a failed export keeps the old file, and an import without -f keeps existing data', async () => {
+  const shell = await open();
+  const file = join(directory, 'all.jsonl');
+  await execute(shell, 'create /all', `connect ${server.connectString}/all`, 'create /a old', `export / ${file}`);
+  await execute(shell, `export /typo ${file}`, 'set /a new', `import ${file}`);
+  expect(stderr.at(-1)).toContain('/a already exists');
+  expect(await execute(shell, 'get /a', `import -f ${file}`, 'get /a')).toEqual(['new', 'old']);
+});
+
+test.each([
+  ['nobody', ''],
+  ['ann', 'addauth digest ann:secret'],
+])('%s can import children under a node whose ACL forbids creates', async (name, authCommand) => {
+  const shell = await open();
+  const [file, reexportFile] = [join(directory, `${name}.jsonl`), join(directory, `${name}-again.jsonl`)];
+  const text = `{"path":"/${name}","data":"","acl":["world:anyone:r"]}\n{"path":"/${name}/a","data":"x"}\n`;
+  writeFileSync(file, text);
+  await execute(shell, authCommand, `import ${file}`, `export /${name} ${reexportFile}`);
+  expect(readFileSync(reexportFile, 'utf8')).toBe(text);
+});
+
+test('export and import warn about masked password hashes and lost sequence counters', async () => {
+  const shell = await open();
+  const file = join(directory, 'lacking.jsonl');
+  await execute(shell, 'create /hidden x world:anyone:r,digest:ann:hash=:cdrwa', `export /hidden ${file}`);
+  expect(stderr.at(-2)).toContain('/hidden: the password hash is masked');
+  await execute(shell, `import ${file} /locked`);
+  expect(stderr.at(-1)).toContain('line 1: the password hash is masked');
+  await execute(shell, 'create /jobs', 'create -s /jobs/j-', 'create -s /jobs/j-', 'delete /jobs/j-0000000000');
+  await execute(shell, `export /jobs ${file}`, `import ${file} /jobs2`);
+  expect(stderr.at(-2)).toContain('The sequence counter of /jobs2 was not preserved');
+});
+
+test.each(['{"path":"/else/a","data":""}', '{"path":"/w2/a","data":"","acl":7}', '{"path":"/w2//a","data":""}'])(
+  'nothing is imported from a file that contains %s',
+  async (line) => {
+    const shell = await open();
+    const file = join(directory, 'wrong.jsonl');
+    writeFileSync(file, `{"path":"/w2","data":""}\n${line}\n`);
+    expect(await execute(shell, `import ${file}`, 'ls /w2')).toEqual([]);
+    expect(stderr[0]).toContain(`${file}, line 2`);
+  },
+);
+
+test('ls -R -w watches every node that it lists', async () => {
+  const shell = await open({ printWatches: true });
+  const output = await execute(shell, 'create /r', 'create /r/a', 'ls -R -w /r', 'create /r/a/x');
+  const [, zxid] = /cZxid = (\w+)/.exec((await execute(shell, 'stat /r/a/x')).join()) ?? [];
+  expect(output).toContain(`WatchedEvent state:SyncConnected type:NodeChildrenChanged path:/r/a zxid: ${Number(zxid)}`);
+});
+
+test('watch streams the changes in a subtree until it is interrupted', async () => {
+  const [shell, other] = [await open(), await open()];
+  await execute(other, 'create /w 1');
+  const watching = shell.executeLine('watch /w');
+  await vi.waitFor(() => expect(stdout.join()).toContain('Watching /w'), { timeout: HANG_TIMEOUT_MS });
+  await other.executeLine('create /w/x 2');
+  await other.executeLine('set /w/x 3');
+  await other.executeLine('delete /w/x');
+  await vi.waitFor(() => expect(stdout).toContain('NodeDeleted /w/x'), { timeout: HANG_TIMEOUT_MS });
+  expect(stdout.some((line) => line.startsWith('NodeCreated /w/x'))).toBe(true);
+  shell.interrupt();
+  await watching;
+  expect(shell.exitCode).toBe(0);
+});
+
+test('printwatches and removewatches control which watch events are printed', async () => {
+  const shell = await open({ printWatches: true });
+  await execute(shell, 'create /e x', 'get -w /e', 'addWatch /e');
+  const event = 'WatchedEvent state:SyncConnected type:NodeDataChanged path:/e zxid: ';
+  await shell.executeLine('set /e y');
+  await vi.waitFor(() => expect(stdout.filter((line) => line.startsWith(event))).toHaveLength(2), {
+    timeout: HANG_TIMEOUT_MS,
+  });
+  expect(await execute(shell, 'printwatches off', 'printwatches', 'set /e z', 'sync /e')).toEqual([
+    'printwatches is off',
+    'Sync is OK',
+  ]);
+  expect(await execute(shell, 'removewatches -r /e', 'removewatches -r /e')).toEqual([]);
+  expect(stderr.at(-1)).toBe('KeeperErrorCode = No such watcher for /e');
+  proves('CI-02', 'CI-20');
+});
+
+test('--json prints results and errors as JSON', async () => {
+  const shell = await open({ json: true });
+  const values = async (line: string): Promise<unknown[]> =>
+    (await execute(shell, line)).map((text) => JSON.parse(text));
+  expect(await values('create -s /json- x')).toEqual([expect.stringMatching(/^\/json-\d{10}$/)]);
+  expect(await values('create /json {"a":1}')).toEqual(['/json']);
+  expect(await values('get /json')).toEqual([expect.objectContaining({ path: '/json', data: '{"a":1}' })]);
+  expect(await values('ls /json')).toEqual([[]]);
+  expect(await values('get /nothing')).toEqual([]);
+  expect(JSON.parse(stderr.at(-1) ?? '')).toEqual({ error: 'Node does not exist: /nothing', code: 'NoNode' });
+  expect(await values('delete /json')).toEqual([null]);
+  expect(await values('version')).toEqual([['ZooKeeper CLI version: of the test']]);
+  expect(await values('nonsense')).toEqual([]);
+  expect(JSON.parse(stderr.at(-1) ?? '')).toEqual({ error: expect.stringContaining('Command not found') });
+});
+
+test('command names and paths are completed', async () => {
+  const shell = await open();
+  await execute(shell, 'create /complete', 'create /complete/one', 'create /complete/other', 'create /complete/two');
+  expect(await shell.completions('get')).toEqual([
+    ['get ', 'getAcl ', 'getAllChildrenNumber ', 'getEphemerals '],
+    'get',
+  ]);
+  expect(await shell.completions('get -s /compl')).toEqual([['/complete'], '/compl']);
+  expect(await shell.completions('get /complete/o')).toEqual([['/complete/one', '/complete/other'], '/complete/o']);
+  expect(await shell.completions('get /nothing/o')).toEqual([[], '/nothing/o']);
+});
+
+test('redo repeats a command from the history, and a failed command does not end the shell', async () => {
+  const shell = await open();
+  expect(await execute(shell, 'create /again x', 'get /again', 'redo 1', 'history')).toEqual([
+    'x',
+    'x',
+    '0 - create /again x',
+    '1 - get /again',
+    '2 - get /again',
+    '3 - history',
+  ]);
+  await execute(shell, 'redo 0');
+  expect([stderr.at(-1), shell.exitCode]).toEqual(['Node already exists: /again', 1]);
+  await execute(shell, 'redo 99');
+  expect(stderr.at(-1)).toBe('Command index out of range');
+  expect(shell.prompt).toBe(`[zk: ${server.host}:${server.port}(CONNECTED) 6] `);
+  await execute(shell, 'close', 'ls /');
+  expect(stderr.at(-1)).toBe('Not connected');
+  await execute(shell, 'quit');
+  expect([shell.hasExited, shell.exitCode]).toEqual([true, 1]);
+  proves('CI-03');
+});
+
+test('quotas can be set, listed and deleted, but not nested', async () => {
+  const shell = await open();
+  await execute(shell, 'create /q', 'create /q/a', 'create /q/a/b', 'setquota -n 9 -B 100 /q/a');
+  expect(await execute(shell, 'listquota /q/a')).toEqual([
+    'Output quota for /q/a count=9,bytes=-1=;byteHardLimit=100;countHardLimit=-1',
+    'Output stat for /q/a count=2,bytes=0',
+  ]);
+  await execute(shell, 'setquota -n 9 /q/none');
+  expect(stderr.at(-1)).toBe('/q/none does not exist.');
+  await execute(shell, 'setquota -n 9 /q');
+  expect(stderr.at(-1)).toBe('Cannot nest quotas: /q/a, which is below /q, already has one.');
+  await execute(shell, 'setquota -n 9 /q/a/b');
+  expect(stderr.at(-1)).toBe('Cannot nest quotas: /q/a, which is above /q/a/b, already has one.');
+  await execute(shell, 'delquota -n /q/a');
+  expect((await execute(shell, 'listquota /q/a'))[0]).toContain('count=-1,bytes=-1=;byteHardLimit=100');
+  await execute(shell, 'delquota /q/a');
+  expect(await execute(shell, 'ls /zookeeper/quota')).toEqual(['[]']);
+});

@@ -1,0 +1,56 @@
+/**
+ * A Vitest reporter that saves a run's outcome, so that `npm test` can summarize the failures after all its later
+ * steps.
+ */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Reporter, SerializedError, TestCase, TestModule, TestSuite } from 'vitest/node';
+
+export const outcomeFile =
+  process.env.ZOOWALK_OUTCOME_FILE ?? fileURLToPath(new URL('../../coverage/outcome.json', import.meta.url));
+
+export interface VitestOutcome {
+  readonly passed: number;
+  readonly skipped: number;
+  /** The location and errors of each failed test, hook or file. */
+  readonly failures: readonly string[];
+}
+
+export default class OutcomeReporter implements Reporter {
+  onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly SerializedError[]): void {
+    const tests = modules.flatMap((module) => [...module.children.allTests()]);
+    const inState = (state: string) => tests.filter((test) => test.result().state === state);
+    const failures = [
+      ...inState('failed').map((test) => formatFailure(`${fileOf(test)} > ${test.fullName}`, test.result().errors)),
+      // A failed hook or a file that cannot be loaded has no failing test, because its tests are skipped.
+      ...modules.flatMap((module) =>
+        [module, ...module.children.allSuites()]
+          .filter((suite) => suite.errors().length > 0)
+          .map((suite) => formatFailure(`${fileOf(suite)} > ${nameOf(suite)}`, suite.errors())),
+      ),
+      ...unhandledErrors.map((error) => formatFailure('outside any test', [error])),
+    ];
+    const outcome: VitestOutcome = {
+      passed: inState('passed').length,
+      skipped: inState('skipped').length + inState('pending').length,
+      failures,
+    };
+    mkdirSync(dirname(outcomeFile), { recursive: true });
+    writeFileSync(outcomeFile, `${JSON.stringify(outcome, null, 1)}\n`);
+  }
+}
+
+const fileOf = (task: TestCase | TestSuite | TestModule): string =>
+  task.type === 'module' ? task.relativeModuleId : task.module.relativeModuleId;
+
+const nameOf = (suite: TestSuite | TestModule): string => (suite.type === 'module' ? 'the file' : suite.fullName);
+
+function formatFailure(location: string, errors: readonly SerializedError[] = []): string {
+  // The stack of a timeout does not contain its message, and the message of an assertion abbreviates large values.
+  const details = errors.flatMap(({ stack, message, diff }) => [
+    stack?.includes(message) ? stack : message,
+    diff ?? [],
+  ]);
+  return [location, ...details.flat()].join('\n');
+}

@@ -1,0 +1,114 @@
+/** Checks stories against the runs that they tell, with other seeds, other options and a reader's faults. */
+import { expect } from 'vitest';
+import type { RunOptions } from '#simulator/player/stepped-run.js';
+import type { Story, StoryStep } from '#simulator/player/story/story.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
+
+export interface Told<Run> {
+  readonly run: Run;
+  readonly story: Story;
+}
+
+export interface Subject<Run, Action> {
+  readonly name: string;
+  readonly choices?: Readonly<Record<string, readonly string[]>> | undefined;
+  tell(options: RunOptions<Action>): Promise<Told<Run>>;
+  /** An action that the page would offer at this frame. */
+  randomAction(random: SeededRandom, run: Run, frame: number): Action;
+}
+
+/** A sentence that captions can contain, and what must then be true of the run. */
+export type Claim<Run> = readonly [
+  pattern: RegExp,
+  holds: (groups: readonly string[], step: StoryStep, run: Run) => boolean,
+];
+
+export const pick = <T>(random: SeededRandom, items: readonly T[]): T => items[random.integer(items.length)] as T;
+
+/** Checks the captions of many runs, and remembers which claims they have made. */
+export class StoryChecker<Run> {
+  private readonly claims: readonly Claim<Run>[];
+  private readonly made = new Set<Claim<Run>>();
+
+  constructor(claims: readonly Claim<Run>[]) {
+    this.claims = claims;
+  }
+
+  /** The patterns that no caption has matched. Their checks have not run, perhaps because a caption was reworded. */
+  get unmade(): RegExp[] {
+    return this.claims.filter((claim) => !this.made.has(claim)).map(([pattern]) => pattern);
+  }
+
+  /** The story as a page shows it at first: it is short, and every step says why it matters. */
+  async checkDefault<Action>(
+    subject: Subject<Run, Action>,
+    seed: number,
+    choices: Readonly<Record<string, string>> = {},
+  ): Promise<Story> {
+    const { story } = await this.check(subject, { seed, choices });
+    const captions = story.steps.map(({ what }) => what).join('\n');
+    expect(story.steps.length, captions).toBeGreaterThanOrEqual(6);
+    expect(story.steps.length, captions).toBeLessThanOrEqual(10);
+    expect(
+      story.steps.filter(({ why }) => why === '').map(({ what }) => what),
+      'steps without a why',
+    ).toEqual([]);
+    return story;
+  }
+
+  /** Each variation has a random seed and options, and is told again after each of up to three actions of a reader. */
+  async checkVariations<Action>(subject: Subject<Run, Action>, count: number): Promise<void> {
+    for (let index = 0; index < count * (isExhaustive ? 10 : 1); index++) {
+      const random = new SeededRandom(`${subject.name} ${index}`);
+      const choices = Object.entries(subject.choices ?? {}).map(([name, values]) => [name, pick(random, values)]);
+      let options: RunOptions<Action> = { seed: random.integer(1000), choices: Object.fromEntries(choices) };
+      let { run, story } = await this.check(subject, options);
+      for (let remaining = 1 + random.integer(3), last = -1; remaining > 0; remaining--) {
+        const later = story.steps.filter(({ frame }) => frame > last);
+        if (later.length === 0) break;
+        last = pick(random, later).frame;
+        const action = subject.randomAction(random, run, last);
+        options = { ...options, actions: [...(options.actions ?? []), { afterFrame: last, action }] };
+        ({ run, story } = await this.check(subject, options));
+      }
+    }
+  }
+
+  async check<Action>(subject: Subject<Run, Action>, options: RunOptions<Action>): Promise<Told<Run>> {
+    const told = await subject.tell(options);
+    const where = `${subject.name} with ${JSON.stringify(options)}`;
+    expect(formProblems(told.story), where).toEqual([]);
+    const untrue = told.story.steps.flatMap((step) =>
+      this.claims.flatMap((claim) => {
+        const match = claim[0].exec(`${step.what} ${step.why}`);
+        if (match !== null) this.made.add(claim);
+        return match === null || claim[1](match.slice(1), step, told.run) ? [] : [`frame ${step.frame}: ${match[0]}`];
+      }),
+    );
+    expect(untrue, `untrue captions in ${where}`).toEqual([]);
+    return told;
+  }
+}
+
+function formProblems({ steps }: Story): string[] {
+  const namesOf = (step: StoryStep | undefined): string[] => step?.scene.cards.map(({ name }) => name) ?? [];
+  const names = namesOf(steps[0]);
+  return steps.flatMap((step, index) => {
+    const { what, why, kind, frame, scene, arrows, focus } = step;
+    const mentioned = [...focus, ...[...arrows, ...scene.links].flatMap(({ from, to }) => [from, to])];
+    const rules = {
+      'only the first step asks the question': (index === 0) === (kind === 'question' && what.endsWith('?')),
+      'only the last step is the ending': (index === steps.length - 1) === (kind === 'ending'),
+      'time runs forward': frame >= (steps[index - 1]?.frame ?? 0),
+      'the captions are sentences':
+        /[.?]"?$/.test(what) && /(^|\."?)$/.test(why) && !/(^| )[ ,.]/.test(`${what} ${why}`),
+      'every value is known': !/undefined|NaN|\bnull\b|\[object/.test(JSON.stringify(step)),
+      'the cards stay the same': namesOf(step).join() === names.join(),
+      'it mentions only machines in the picture': mentioned.every((name) => names.includes(name)),
+    };
+    return Object.entries(rules).flatMap(([rule, holds]) =>
+      holds ? [] : [`"${what} ${why}" breaks the rule: ${rule}`],
+    );
+  });
+}

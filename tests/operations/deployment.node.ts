@@ -1,0 +1,227 @@
+/** An ensemble as its operator sees it: which members exist, which server each one runs, and where its files and ports are. */
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
+import { freePort } from '#runtime/node/free-port.node.js';
+import { openSession, type RawSession, type SessionOptions } from '#tests/clients/raw-session.node.js';
+import { Violation, waitUntilResolved, withDeadline } from '#tests/faults/violation.node.js';
+import { OBSERVER, quorumSize, SequenceError, SPARE, type Step, VOTERS, votersAmong } from '#tests/operations/steps.js';
+import type { ApacheServer } from '#tests/peers/apache-server.node.js';
+import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
+import type { ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
+
+/** The Node.js arguments that run `zoowalk`, or Apache's server. */
+export type Program = readonly string[] | 'apache';
+
+/** An abandoned session must not expire, because that is a write, and some procedures need an idle ensemble. */
+const SESSION_TIMEOUT_MS = 3_600_000;
+/** Apache keeps its last 500 transactions in memory, however large they are. */
+const APACHE_HEAP_MB = 1024;
+
+const SETTINGS = {
+  ...GENEROUS_LIMITS,
+  maxSessionTimeout: String(SESSION_TIMEOUT_MS),
+  // Only processes fail here, so the page cache is as good as the disk.
+  forceSync: 'no',
+  // Allows a reconfig without a superuser.
+  skipACL: 'yes',
+  'admin.enableServer': 'true',
+  'admin.serverAddress': '127.0.0.1',
+  'admin.snapshot.enabled': 'true',
+  'admin.restore.enabled': 'true',
+  'admin.rateLimiterIntervalInMS': '0',
+};
+
+export class Deployment implements AsyncDisposable {
+  readonly members: number[] = [...VOTERS, OBSERVER];
+  /** The running members that have joined the ensemble. */
+  readonly serving = new Set<number>();
+  /** The output of each member's stopped processes. */
+  readonly logs = new Map<number, string>();
+  readonly adminPorts = new Map<number, number>();
+  private readonly servers: EnsembleUnderTest;
+  private readonly program: Program;
+  private readonly hasSeparateLogs: boolean;
+  private readonly processes = new Map<number, ApacheServer | ZoowalkProcess>();
+  private readonly exited = new WeakSet<ApacheServer | ZoowalkProcess>();
+  private readonly swapped = new Set<number>();
+
+  private constructor(servers: EnsembleUnderTest, program: Program, hasSeparateLogs: boolean) {
+    this.servers = servers;
+    this.program = program;
+    this.hasSeparateLogs = hasSeparateLogs;
+    const { host, quorumPort, electionPort } = servers.member(SPARE);
+    servers.settingsFor = (id) => ({
+      'admin.serverPort': String(this.adminPorts.get(id)),
+      ...(hasSeparateLogs && { dataLogDir: this.dataLogDir(id) }),
+      ...(this.members.includes(SPARE) && { [`server.${SPARE}`]: `${host}:${quorumPort}:${electionPort}:participant` }),
+    });
+  }
+
+  /** Configures the members as the sequence demands. None runs yet. */
+  static async plan(steps: readonly Step[], program: Program): Promise<Deployment> {
+    const overrides = steps.filter(({ name }) => name === 'set').map(({ argument }) => argument.split('='));
+    const settings = { ...SETTINGS, ...Object.fromEntries(overrides) };
+    const servers = await EnsembleUnderTest.plan([...VOTERS, SPARE], [OBSERVER], settings, [SPARE]);
+    const hasSeparateLogs = steps.some(({ name }) => name === 'separate-logs');
+    const deployment = new Deployment(servers, program, hasSeparateLogs);
+    for (const id of servers.members.keys()) {
+      deployment.adminPorts.set(id, await freePort());
+      deployment.removeFiles(id);
+    }
+    return deployment;
+  }
+
+  get running(): number[] {
+    return this.members.filter((id) => this.processes.has(id));
+  }
+
+  get hasQuorum(): boolean {
+    return this.isQuorum(this.running);
+  }
+
+  programOf(id: number): Program {
+    return this.swapped.has(id) ? 'apache' : this.program;
+  }
+
+  dataDir(id: number): string {
+    return this.servers.member(id).dataDir;
+  }
+
+  dataLogDir(id: number): string {
+    return this.hasSeparateLogs ? join(this.dataDir(id), 'logs') : this.dataDir(id);
+  }
+
+  snapshotDirectory(id: number): string {
+    return join(this.dataDir(id), VERSION_DIR);
+  }
+
+  logDirectory(id: number): string {
+    return join(this.dataLogDir(id), VERSION_DIR);
+  }
+
+  connect(id: number, options: SessionOptions = {}): Promise<RawSession> {
+    return openSession(this.servers.member(id).clientPort, { timeoutMs: SESSION_TIMEOUT_MS, ...options });
+  }
+
+  /** Starts a bare quorum first, so that the sequence decides who takes part in the election, and not the speed of startup. */
+  async start(ids: readonly number[]): Promise<void> {
+    this.requireStopped(ids);
+    if (ids.some((id) => !this.members.includes(id)))
+      throw new SequenceError(`member ${SPARE} needs the add step first`);
+    const electors = ids.filter((_, index) => !this.isQuorum([...this.running, ...ids.slice(0, index)]));
+    for (const group of [electors, ids.slice(electors.length)]) {
+      const launches = group.map((id) => this.launch(id));
+      // If one fails, the others must not be left starting in the background.
+      await Promise.allSettled(launches);
+      await Promise.all(launches);
+      if (this.hasQuorum) await this.waitForLeader();
+    }
+  }
+
+  async stop(ids: readonly number[], signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    this.assertNoneExited();
+    await withDeadline('shutdown', HANG_TIMEOUT_MS, this.terminate(ids, signal));
+    if (this.hasQuorum) await this.waitForLeader();
+    else this.serving.clear();
+  }
+
+  async restart(ids: readonly number[]): Promise<void> {
+    await this.stop(ids);
+    await this.start(ids);
+  }
+
+  swap(ids: readonly number[]): void {
+    this.requireStopped(ids);
+    for (const id of ids) if (!this.swapped.delete(id)) this.swapped.add(id);
+  }
+
+  wipe(ids: readonly number[]): void {
+    this.requireStopped(ids);
+    for (const id of ids) this.removeFiles(id);
+  }
+
+  /** Leaves the member with empty version-2 directories, even if it is running. */
+  removeFiles(id: number): void {
+    for (const directory of [this.snapshotDirectory(id), this.logDirectory(id)]) {
+      mkdirSync(directory, { recursive: true });
+      for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true, force: true });
+    }
+  }
+
+  async addSpare(): Promise<void> {
+    if (this.members.includes(SPARE)) throw new SequenceError(`member ${SPARE} has already been added`);
+    this.members.push(SPARE);
+    if (this.servers.configOf(SPARE).reconfigEnabled !== 'true') return this.restart([...this.running, SPARE]);
+    await this.start([SPARE]);
+    using session = await this.connect(await this.waitForLeader());
+    const joiningServers = this.servers.serverSpecOf(SPARE);
+    await session.ok('reconfig', { joiningServers, leavingServers: null, newMembers: null, curConfigId: -1n });
+    await this.waitForLeader();
+  }
+
+  /**
+   * Waits until every running member serves clients, and returns the leader.
+   * @throws {Violation} (as a rejection) on timeout, or as soon as a member has exited
+   */
+  async waitForLeader(): Promise<number> {
+    if (!this.hasQuorum) throw new SequenceError('no quorum is running; start more voters first');
+    const { running } = this;
+    let modes: (string | null)[] = [];
+    await waitUntilResolved('availability', HANG_TIMEOUT_MS, async () => {
+      this.assertNoneExited();
+      modes = await Promise.all(running.map((id) => this.servers.modeOf(id)));
+      if (modes.includes('leader') && !modes.includes(null)) return null;
+      return running.map((id, index) => `member ${id} is ${modes[index] ?? 'not serving'}`).join(', ');
+    });
+    for (const id of running) this.serving.add(id);
+    return running[modes.indexOf('leader')] as number;
+  }
+
+  /** Ends the processes of those members that are running, and keeps their logs. */
+  async terminate(ids: readonly number[], signal: NodeJS.Signals): Promise<void> {
+    const terminateOne = async (id: number): Promise<void> => {
+      const server = this.processes.get(id);
+      if (!server) return;
+      this.serving.delete(id);
+      await server.kill(signal);
+      this.processes.delete(id);
+      this.logs.set(id, `${this.logs.get(id) ?? ''}${server.logText()}=== ${signal}\n`);
+      await this.servers.kill(id);
+    };
+    await Promise.all(ids.map(terminateOne));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.servers[Symbol.asyncDispose]();
+  }
+
+  private async launch(id: number): Promise<void> {
+    const program = this.programOf(id);
+    const starting =
+      program === 'apache'
+        ? this.servers.startApache(id, { heapMb: APACHE_HEAP_MB })
+        : this.servers.startZoowalk(id, { program });
+    const server = await starting.catch((error: Error) => {
+      throw new Violation('startup', `member ${id}: ${error.message}`);
+    });
+    this.processes.set(id, server);
+    void server.exited.then(() => this.exited.add(server));
+  }
+
+  private isQuorum(ids: readonly number[]): boolean {
+    return votersAmong(ids).length >= quorumSize(this.members);
+  }
+
+  private assertNoneExited(): void {
+    for (const [id, server] of this.processes) {
+      if (this.exited.has(server)) throw new Violation('availability', `member ${id} exited:\n${server.logText()}`);
+    }
+  }
+
+  private requireStopped(ids: readonly number[]): void {
+    const running = ids.find((id) => this.processes.has(id));
+    if (running !== undefined) throw new SequenceError(`member ${running} is running; stop it first`);
+  }
+}

@@ -1,0 +1,51 @@
+/** Has Maven resolve the Java peers. */
+import { type StdioOptions, spawnSync } from 'node:child_process';
+import { copyFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { type Application, isPomResolved, mavenProject } from '#tests/peers/jars.node.js';
+import { FAST_STARTUP_OPTIONS } from '#tests/peers/java.node.js';
+import { javaVersion } from '#tests/peers/jdk.node.js';
+import { peers } from '#tests/peers/peers.node.js';
+
+export function isMavenInstalled(): boolean {
+  return runMaven('--version', 'ignore');
+}
+
+/** @throws {Error} if there is no JDK; the message says what to install */
+export function assertJdkInstalled(): void {
+  // macOS has placeholders for the JDK's tools, so finding them is not enough.
+  if (!peers.jdk.isInstalled() || javaVersion() === null) {
+    const place = process.env.JAVA_HOME ? `in JAVA_HOME (${process.env.JAVA_HOME})` : 'on the PATH';
+    throw new Error(`there is no JDK ${place}. Install JDK 17 or later, and set JAVA_HOME to its directory.`);
+  }
+}
+
+/**
+ * Replaces the jars, unless they are those of the current POM.
+ * @param application default: Apache ZooKeeper and Curator
+ * @throws {Error} if the JDK or Maven is missing, or Maven fails
+ */
+export function resolveJavaPeers(application?: Application): void {
+  assertJdkInstalled();
+  if (isPomResolved(application)) return;
+  if (!isMavenInstalled())
+    throw new Error('cannot run mvn. Install Apache Maven, and add its bin directory to the PATH.');
+  const { pomFile, directory, resolvedPomFile } = mavenProject(application);
+  const title = application === undefined ? 'the Java peers' : peers[application].title;
+  console.log(`Downloading ${title} into ${directory}\nThis happens only once, and can take a minute.`);
+  // The applications' directories are inside the main one, and must survive.
+  for (const path of [resolvedPomFile, join(directory, 'lib'), join(directory, 'oldest')]) {
+    rmSync(path, { recursive: true, force: true });
+  }
+  // Without --update-snapshots, Maven would remember a missing artifact for a day.
+  if (!runMaven('--batch-mode --quiet --update-snapshots validate', 'inherit', dirname(pomFile))) {
+    throw new Error("Maven failed; its output is above. Check the network and any proxy in Maven's settings.xml.");
+  }
+  copyFileSync(pomFile, resolvedPomFile);
+}
+
+/** Uses a shell, because on Windows `mvn` is the batch file mvn.cmd. @returns whether it succeeded */
+export function runMaven(args: string, stdio: StdioOptions, cwd?: string): boolean {
+  const env = { MAVEN_OPTS: FAST_STARTUP_OPTIONS.join(' '), ...process.env };
+  return spawnSync(`mvn ${args}`, { shell: true, cwd, env, stdio }).status === 0;
+}
