@@ -161,6 +161,8 @@ const LINES: readonly [line: string, advice: string | null, inNodeFiles?: 'every
   ['switch (a) { case PacketType.ack: break; default: throw unexpectedPacket(a); }', 'exhaustive', 'everywhere'],
   ['switch (a) { case PacketType.ack: break; default: throw unexpectedPacket(a, PacketType.ack); }', null],
   ['switch (a) { case Other.create: use(a); }', null],
+  ['use({ ...{ use }, a: 1 });', 'Write these properties directly', 'everywhere'],
+  ['use({ ...(use ? { use } : {}) });', null],
   ['use(0 as any);', 'Unexpected any', 'everywhere'],
 ];
 

@@ -154,8 +154,3 @@ export const formatField = (value: bigint | number): string =>
 export const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/'));
 
 export const pick = <T>(random: SeededRandom, items: readonly T[]): T => items[random.integer(items.length)] as T;
-
-export function shuffled<T>(random: SeededRandom, items: readonly T[]): T[] {
-  const rest = [...items];
-  return items.map(() => rest.splice(random.integer(rest.length), 1)[0] as T);
-}

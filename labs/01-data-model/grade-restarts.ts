@@ -3,6 +3,7 @@
  * different times. The server is then killed and restarted: it loads the snapshot and replays the log from where the
  * snapshot started. Every node must end up as it was before the restart.
  */
+
 import type { Stat } from '#05-jute/records/data.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
@@ -12,9 +13,10 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { parseLogName } from '#20-data-files/file-names.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
+import { shuffled } from '#runtime/shuffled.js';
 import type { NodeView } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
-import { formatField, pick, shuffled } from './grade-clients.js';
+import { formatField, pick } from './grade-clients.js';
 
 /** A snapshot starts after between half this many and this many transactions. */
 const SNAP_COUNT = 60;
@@ -108,7 +110,7 @@ export async function closingSessions({
   const [alice, ...others] = clients as [ZooKeeper, ...ZooKeeper[]];
   const parents = [...EARLY, ...LATE];
   for (const [index, client] of others.entries()) {
-    for (const parent of shuffled(random, parents)) {
+    for (const parent of shuffled(parents, random)) {
       await zoo.settle(client.create(`${parent}/worker${index}`, '', { mode: CreateMode.ephemeral }));
     }
   }

@@ -6,6 +6,7 @@
 import type { ACL } from '#05-jute/records/data.js';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { shuffled } from '#runtime/shuffled.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 
@@ -58,7 +59,7 @@ export class WatchingClients {
    */
   async disconnectAll(): Promise<void> {
     const { zoo, random } = this.attempt;
-    const [closing, crashing, partitioned] = shuffled(random, NAMES) as [string, string, string];
+    const [closing, crashing, partitioned] = shuffled(NAMES, random) as [string, string, string];
     this.attempt.record(`${closing} closes its session`);
     await zoo.settle((this.watchers.get(closing) as ZooKeeper).close());
     this.attempt.record(`${crashing} loses power`);
@@ -91,7 +92,7 @@ export class WatchingClients {
     this.attempt.record('bob is partitioned from the server');
     zoo.simulation.network.partition('bob', 'server');
     if (random.withProbability(0.5)) zoo.simulation.network.breakConnections('bob', 'server');
-    const missed = shuffled(random, ['setData /a', 'create /a/d', 'setData /ab'] as const);
+    const missed = shuffled(['setData /a', 'create /a/d', 'setData /ab'] as const, random);
     for (const change of missed) {
       const [name, path] = change.split(' ') as [Change, string];
       await this.perform(name, path, { isNotified: false });
@@ -306,8 +307,3 @@ const isRecursiveAncestor = (at: string, kind: Kind, path: string): boolean =>
 const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));
 
 const pick = <T>(random: SeededRandom, items: readonly T[]): T => items[random.integer(items.length)] as T;
-
-function shuffled<T>(random: SeededRandom, items: readonly T[]): T[] {
-  const rest = [...items];
-  return items.map(() => rest.splice(random.integer(rest.length), 1)[0] as T);
-}

@@ -50,8 +50,17 @@ const weighted = (weights: Partial<Record<Action, number>>): Action[] =>
   Object.entries(weights).flatMap(([action, weight]) => Array<Action>(weight).fill(action as Action));
 
 const CALL_ACTIONS = weighted({
-  ...{ call: 16, callInvalid: 3, cancel: 14, send: 20, reply: 18, replyEarly: 2, replyAgain: 1 },
-  ...{ fail: 1, failNext: 4, expire: 1, reconnect: 8 },
+  call: 16,
+  callInvalid: 3,
+  cancel: 14,
+  send: 20,
+  reply: 18,
+  replyEarly: 2,
+  replyAgain: 1,
+  fail: 1,
+  failNext: 4,
+  expire: 1,
+  reconnect: 8,
 });
 const WATCH_ACTIONS = weighted({
   call: 4,

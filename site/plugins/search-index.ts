@@ -63,7 +63,8 @@ function factSections(): ReadonlyMap<string, readonly Section[]> {
 
 function storyPages(): IndexedPage[] {
   return stories.map(({ scenario, title, description }) => ({
-    ...{ title, description },
+    title,
+    description,
     path: `${storyUrl(scenario).slice(1)}/`,
     breadcrumb: ['Stories'],
     sections: [[title, '', description]],

@@ -7,6 +7,7 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { shuffled } from '#runtime/shuffled.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { type Cluster, waitForRecovery } from '#tests/faults/availability.node.js';
 import { FAULTS, type FaultName } from '#tests/faults/faults.node.js';
@@ -17,7 +18,6 @@ import { LogCollector } from '#tests/faults/log-collector.node.js';
 import { RecordedClients } from '#tests/faults/recorded-clients.node.js';
 import { Violation, waitUntilResolved, withDeadline } from '#tests/faults/violation.node.js';
 import { Workload } from '#tests/faults/workload.node.js';
-import { shuffled } from '#tests/harness/shuffled.js';
 import { readConvergedTree } from '#tests/processes/converged-tree.node.js';
 
 export interface RoundPlan {

@@ -4,8 +4,9 @@
  *
  * Invariant: between two procedures, every voter is running. The observer may stay away across several.
  */
+
+import { shuffled } from '#runtime/shuffled.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { shuffled } from '#tests/harness/shuffled.js';
 import { OBSERVER, quorumSize, SPARE, type Step, type StepName, VOTERS, votersAmong } from '#tests/operations/steps.js';
 
 const PROCEDURES_PER_SEQUENCE = 5;

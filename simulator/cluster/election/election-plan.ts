@@ -2,6 +2,7 @@
  * The plan of a simulated election: the servers, the state of their logs, and the schedule of faults. A plan is
  * generated from a seed, and can be shrunk after a failed run.
  */
+import { shuffled } from '#runtime/shuffled.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
 export interface ElectionPlan {
@@ -174,11 +175,6 @@ export function randomFault(
     case 'clock jump':
       return { ...timing, kind, server, byMs: random.integer(7_200_000) - 3_600_000 };
   }
-}
-
-function shuffled<T>(items: readonly T[], random: SeededRandom): T[] {
-  const left = [...items];
-  return items.map(() => left.splice(random.integer(left.length), 1)[0] as T);
 }
 
 // ------------------------------------------------------------------------------------------------ shrinking

@@ -28,7 +28,10 @@ export function narration(run: ClientRun): Moment[] {
         (focus.includes(packet.entry.from) || focus.includes(packet.entry.to)),
     );
     return {
-      ...{ kind, frame, focus, why },
+      kind,
+      frame,
+      focus,
+      why,
       what: entry.step?.what ?? captionEntry(entry),
       arrows: arrows ?? recent.map((packet) => packetArrow(run, packet)),
       entryIndex: recent.at(-1)?.entryIndex ?? entryIndex,

@@ -51,7 +51,11 @@ export function tellStory<Run extends FinishedRun>(run: Run, plan: StoryPlan<Run
   return {
     steps: moments.map(
       ({ kind, what, why, frame, focus, arrows = [], entryIndex = -1 }): StoryStep => ({
-        ...{ kind, what, why, focus, entryIndex },
+        kind,
+        what,
+        why,
+        focus,
+        entryIndex,
         frame: Math.max(0, frame),
         scene: sceneAt(frame),
         arrows: lastInEachDirection(arrows),

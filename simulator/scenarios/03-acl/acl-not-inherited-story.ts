@@ -101,7 +101,10 @@ function takeover(run: ScenarioRun): Moment[] {
   return aclChanges(run)
     .filter(({ request, reply }) => request.entry.text.startsWith('setACL') && / (ok|NoAuth)/.test(reply.entry.text))
     .map(({ request, reply, isAccepted }) => ({
-      ...{ kind: 'takeover', frame: reply.frame, entryIndex: reply.entryIndex, focus: ['guest'] },
+      kind: 'takeover',
+      frame: reply.frame,
+      entryIndex: reply.entryIndex,
+      focus: ['guest'],
       arrows: [packetArrow(run, request), packetArrow(run, reply)],
       what: isAccepted
         ? `guest replaces the ACL of ${ORDERS} with one that admits only itself.`

@@ -119,12 +119,10 @@ function firstExecution(run: ScenarioRun, first: Call | undefined, retry: Call |
   const isLost = first?.end?.error === 'ConnectionLoss';
   return [
     {
-      ...{
-        kind: 'executed',
-        frame: reply?.frame ?? created,
-        focus: [SERVER],
-        entryIndex: (reply ?? request).entryIndex,
-      },
+      kind: 'executed',
+      frame: reply?.frame ?? created,
+      focus: [SERVER],
+      entryIndex: (reply ?? request).entryIndex,
       what: `The request has arrived, and the server creates ${baseName(path)}.`,
       why: isLost
         ? 'The write has taken effect, but no reply will reach w1.'

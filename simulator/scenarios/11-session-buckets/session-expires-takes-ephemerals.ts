@@ -97,7 +97,10 @@ function lastHeartbeat(run: ScenarioRun): Moment[] {
   if (pong === undefined) return [];
   return [
     {
-      ...{ kind: 'heartbeat', frame: pong.frame, entryIndex: pong.entryIndex, focus: ['w1'] },
+      kind: 'heartbeat',
+      frame: pong.frame,
+      entryIndex: pong.entryIndex,
+      focus: ['w1'],
       what: 'w1 has nothing to ask, so it sends the server a ping every 2 s.',
       why: 'Any message renews the session. The server checks only every 2 s, so a session expires after 6 to 8 s of silence.',
       arrows: [

@@ -75,7 +75,10 @@ function applied(run: EnsembleRun): Moment[] {
   if (commit === undefined || commit.entry.arrivedMs === null || frame === null || frame < commit.frame) return [];
   return [
     {
-      ...{ kind: 'applied', frame, focus: ['zoo1'], entryIndex: commit.entryIndex },
+      kind: 'applied',
+      frame,
+      focus: ['zoo1'],
+      entryIndex: commit.entryIndex,
       what: 'The COMMIT has reached zoo1, which applies batch=8 to its data.',
       why: 'Only the reads that zoo1 answers from now on can see the write.',
       arrows: quorumArrows(run, [commit]),

@@ -85,7 +85,10 @@ function releases(run: EnsembleRun): Moment[] {
     const rule = 'The server notifies every client that watches the deleted znode. Only one client can get the lock.';
     return [
       {
-        ...{ kind: 'wakeup', frame: last.frame, entryIndex: last.entryIndex, focus: names },
+        kind: 'wakeup',
+        frame: last.frame,
+        entryIndex: last.entryIndex,
+        focus: names,
         arrows: events.map((event) => ({ ...packetArrow(run, event), label: 'wake up' })),
         what: `${holder}'s turn ends, and zoo1 wakes ${listNames(names)}.`,
         why: index === 0 ? rule : `That makes ${countOf(soFar.length, 'wakeup')} for ${index + 1} handovers so far.`,

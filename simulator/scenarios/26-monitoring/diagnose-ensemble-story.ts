@@ -97,7 +97,9 @@ interface Reading {
 const readingsOf = (run: EnsembleRun): Reading[] =>
   entriesOf(run, 'program').flatMap(({ entry, frame }) =>
     [...entry.text.matchAll(/max_(?:(\d)_)?(\w+) (\d+)/g)].map(([, id, metric = '', value]) => ({
-      ...{ frame, metric, valueMs: Number(value) },
+      frame,
+      metric,
+      valueMs: Number(value),
       server: id ? `zoo${id}` : entry.machine,
     })),
   );

@@ -109,7 +109,10 @@ function move(run: ScenarioRun): Moment[] {
   if (request === undefined || reply === undefined) return [];
   return [
     {
-      ...{ kind: 'move', frame: reply.frame, entryIndex: reply.entryIndex, focus: ['w1'] },
+      kind: 'move',
+      frame: reply.frame,
+      entryIndex: reply.entryIndex,
+      focus: ['w1'],
       what: 'w1 moves 60 orders to w2, in one transaction that sets both znodes.',
       why: 'Clients see both changes or neither. The log, a file of all changes, records the resulting values, 40 and 60, and not "move 60".',
       arrows: [{ ...packetArrow(run, request), label: 'set 40 and 60' }, packetArrow(run, reply)],

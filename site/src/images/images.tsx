@@ -30,7 +30,7 @@ export async function renderImages(): Promise<Record<string, string>> {
       <div className={styles.strip}>
         {['established', 'commit'].map(indexOf).map((index) => (
           <figure key={index}>
-            <Picture {...{ steps, index }} />
+            <Picture steps={steps} index={index} />
             <Caption steps={steps.slice(index, index + 1)} index={0} />
           </figure>
         ))}

@@ -5,7 +5,12 @@ export const SCENARIO: string = 'steady-writes';
 export const SEED: number = 7;
 
 const server = (name: string, state: Card['state'], status: string): Card => ({
-  ...{ name, label: name, kind: 'server', state, status, heading: 'log' },
+  name,
+  label: name,
+  kind: 'server',
+  state,
+  status,
+  heading: 'log',
   rows: [
     { key: '4294967298', text: 'batch=7', note: 'committed', tone: 'good' },
     { key: '4294967299', text: 'batch=8', note: 'committed', tone: 'good' },

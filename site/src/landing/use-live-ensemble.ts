@@ -65,7 +65,9 @@ export function useLiveEnsemble(isOnScreen: boolean): LiveEnsemble {
   const killed = pending !== 'start over' && pending?.kind === 'kill' ? [withKilled(step, pending.server)] : [];
   const leader = serverIn(killed[0] ?? step, ({ state, status }) => state === 'leader' || status === 'elected');
   return {
-    ...{ failure, isPlaying, isTouched },
+    failure,
+    isPlaying,
+    isTouched,
     steps: [...steps.slice(0, index + 1), ...killed],
     hasLeader: leader !== null,
     stopped: serverIn(killed[0] ?? step, ({ state }) => state === 'down'),

@@ -48,7 +48,13 @@ export default function Playground(): ReactNode {
           <p role="alert">The link names a scenario that does not exist, "{linked}". This is the default one.</p>
         )}
         {!freePlay && <h2>A shared run</h2>}
-        <Simulation key={`${scenario} ${key}`} {...{ scenario, freePlay }} seed={7} {...(flag && { [flag]: true })} />
+        <Simulation
+          key={`${scenario} ${key}`}
+          scenario={scenario}
+          freePlay={freePlay}
+          seed={7}
+          {...(flag && { [flag]: true })}
+        />
       </main>
     </Layout>
   );

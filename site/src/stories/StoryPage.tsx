@@ -13,7 +13,7 @@ export default function StoryPage({ data }: { readonly data: StoryPageData }): R
     <Layout title={title} description={description}>
       <main className={styles.story}>
         <h1>{title}</h1>
-        <Simulation {...{ scenario, seed }} {...(flag && { [flag]: true })} />
+        <Simulation scenario={scenario} seed={seed} {...(flag && { [flag]: true })} />
         <p>
           <Link to={chapter.href}>
             Chapter {chapter.number}, {chapter.label}

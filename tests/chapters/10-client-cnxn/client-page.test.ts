@@ -38,7 +38,9 @@ describeServers("the client page's example", (server) => {
       fetch: async () => {},
       apply: () => {},
       console: { log: () => {} },
-      ...{ password: 'secret', job: 'resize', url: '' },
+      password: 'secret',
+      job: 'resize',
+      url: '',
     });
   });
 

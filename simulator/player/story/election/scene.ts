@@ -13,7 +13,10 @@ export function electionScene(run: ElectionRun, index: number): Scene {
     const name = machineOf(server);
     const hasStarted = run.frames.slice(0, index + 1).some(({ servers }) => servers[position]?.state !== 'down');
     return {
-      ...{ name, label: displayName(name), kind: 'server', heading: 'history' },
+      name,
+      label: displayName(name),
+      kind: 'server',
+      heading: 'history',
       ...(hasStarted ? roleOf(server) : { state: 'normal', status: 'not started yet' }),
       rows: historyRows(run, histories[position] ?? []),
     };

@@ -63,7 +63,9 @@ function adopt(run: ElectionRun, { frame, focus, first, members, changes }: Grou
   const isWrong = compareCandidates(candidate, rival) < 0;
   const rule = isFirst ? ' A server adopts any better vote, and passes it on.' : '';
   return {
-    ...{ kind: isWrong ? 'wrong-vote' : 'adopt', frame, focus },
+    kind: isWrong ? 'wrong-vote' : 'adopt',
+    frame,
+    focus,
     what: `${list(members)} ${byCount(members, 'changes its vote', 'change their votes')} to server ${candidate.id}.`,
     why: isWrong
       ? `That is a mistake. ${explainRank(run, rival, candidate)}`
@@ -96,7 +98,11 @@ function quorum(run: ElectionRun, group: Group): Moment[] {
   );
   return [
     {
-      ...{ kind: 'quorum', frame, focus, arrows: voteArrows(run, votes), entryIndex: votes.at(-1)?.entryIndex ?? -1 },
+      kind: 'quorum',
+      frame,
+      focus,
+      arrows: voteArrows(run, votes),
+      entryIndex: votes.at(-1)?.entryIndex ?? -1,
       what: `The votes agree on server ${id}: ${describeQuorum(now, voters.length)}.`,
       why: `Any majority, called a quorum, would be enough. Even so, a server waits ${FINALIZE_WAIT_MS} ms, in case a better vote is on its way.`,
     },

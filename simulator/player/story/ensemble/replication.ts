@@ -47,7 +47,10 @@ export function replication(run: EnsembleRun, zxid: Zxid): Moment[] {
   const end =
     firstFrame(run, (frame) => !frame.servers.some((member) => leads(frame, member)), start) ?? run.frames.length;
   const broadcast: Broadcast = {
-    ...{ run, zxid, leader, label: listWrites(run, [zxid]) },
+    run,
+    zxid,
+    leader,
+    label: listWrites(run, [zxid]),
     packets: (...types) => quorumPackets(run, ...types).filter(({ frame }) => frame >= start && frame < end),
     when: (condition) => firstFrame(run, (frame, index) => index < end && condition(frame), start),
   };
@@ -163,7 +166,10 @@ function informs({ run, zxid, label, leader, packets, when }: Broadcast): Moment
     if (frame === null || packet.entry.arrivedMs === null) return [];
     return [
       {
-        ...{ kind: 'inform', frame, focus: [nameOf(observer)], entryIndex: packet.entryIndex },
+        kind: 'inform',
+        frame,
+        focus: [nameOf(observer)],
+        entryIndex: packet.entryIndex,
         what: `${nameOf(leader)} informs ${nameOf(observer)} of ${label}, and ${nameOf(observer)} applies it.`,
         why: 'An observer learns of a write only after the commit, in a single packet. The leader never waits for it.',
         arrows: quorumArrows(run, [packet]),

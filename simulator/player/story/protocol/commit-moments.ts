@@ -51,7 +51,10 @@ const causeOf = (run: ProtocolRun, { frame, after }: Change): Message | undefine
 
 function prepare(run: ProtocolRun, { frame, items }: Burst<Message>): Moment {
   return {
-    ...{ kind: 'prepare', frame, focus: [COORDINATOR], arrows: arrowsOf(run, items, 'request') },
+    kind: 'prepare',
+    frame,
+    focus: [COORDINATOR],
+    arrows: arrowsOf(run, items, 'request'),
     what: 'w1 asks each participant whether it can commit.',
     why: 'The first phase is a vote. Nothing is final yet, and a single no would abort the whole transaction.',
   };
@@ -60,7 +63,10 @@ function prepare(run: ProtocolRun, { frame, items }: Burst<Message>): Moment {
 function vote(run: ProtocolRun, burst: Burst<Change>): Moment {
   const focus = nodesOf(burst);
   return {
-    ...{ kind: 'vote', frame: burst.frame, focus, arrows: arrowsOf(run, sentWith(run, burst.items, /^YES/), 'reply') },
+    kind: 'vote',
+    frame: burst.frame,
+    focus,
+    arrows: arrowsOf(run, sentWith(run, burst.items, /^YES/), 'reply'),
     what: `${listNames(focus)} ${byCount(focus, 'votes', 'vote')} yes.`,
     why: 'A yes is a promise to commit if told to. Until it learns the decision, the participant is in doubt, and keeps its data locked.',
   };
@@ -78,7 +84,10 @@ function preCommit(run: ProtocolRun, burst: Burst<Change>): Moment {
   }));
   const only = arrows.some(({ isLost }) => isLost) ? 'Only ' : '';
   return {
-    ...{ kind: 'pre-commit', frame, focus, arrows },
+    kind: 'pre-commit',
+    frame,
+    focus,
+    arrows,
     what: `${only}${listNames(focus)} ${byCount(focus, 'receives READY, and pre-commits', 'receive READY, and pre-commit')}.`,
     why: 'READY is the extra phase. It says that everyone voted yes, so that the participants can finish without the coordinator.',
   };
@@ -97,7 +106,10 @@ function decide(run: ProtocolRun, change: Change): Moment {
       ? 'All three have pre-committed, so each of them knows that the vote was unanimous.'
       : `w1 has timed out on ${listNames(silent)}. It takes silence for a crash, and commits because all three voted yes.`;
   return {
-    ...{ kind: 'decide', frame, focus: [COORDINATOR], arrows: arrowsOf(run, sent, 'request') },
+    kind: 'decide',
+    frame,
+    focus: [COORDINATOR],
+    arrows: arrowsOf(run, sent, 'request'),
     what: `w1 decides to ${decision}${sent.length > 0 ? `, and sends that to ${recipients}` : ''}.`,
     why:
       decision === 'commit'
@@ -123,7 +135,10 @@ function ask(run: ProtocolRun, { frame, first, items }: Burst<Message>): Moment 
     ? 'The others may have decided while it was down, so it must not decide by itself.'
     : 'In three-phase commit, a participant takes over from a silent coordinator. It cannot tell a crash from a partition.';
   return {
-    ...{ kind: 'ask', frame, focus, arrows: arrowsOf(run, own, 'event') },
+    kind: 'ask',
+    frame,
+    focus,
+    arrows: arrowsOf(run, own, 'event'),
     what: `${listNames(focus)} ${byCount(focus, 'has waited too long for the decision, and asks', 'have waited too long for the decision, and ask')} the others.`,
     why: isThreePhase(run) ? whyThreePhase : whyTwoPhase,
   };
@@ -140,15 +155,13 @@ function finish(run: ProtocolRun, burst: Burst<Change>): Moment {
   const done = arrowsOf(run, sentWith(run, items, /^DONE/), 'reply');
   const source = causes[0]?.entry.from;
   return {
-    ...{
-      kind: decision,
-      frame,
-      focus,
-      arrows:
-        source === COORDINATOR && done.length > 0 && run.actionFrames.length === 0
-          ? done
-          : arrowsOf(run, causes, 'request'),
-    },
+    kind: decision,
+    frame,
+    focus,
+    arrows:
+      source === COORDINATOR && done.length > 0 && run.actionFrames.length === 0
+        ? done
+        : arrowsOf(run, causes, 'request'),
     what: `${listNames(focus)} ${decision}${byCount(focus, 's', '')}${source ? `, as told by ${source}` : ' without being told to'}.`,
     why: source === undefined ? explainOwnDecision(run, first) : explainToldDecision(run, source, decision),
   };

@@ -81,7 +81,9 @@ const lastEntryOf = (run: ProtocolRun, { frame, focus }: Moment): number =>
 function sceneAt(run: ProtocolRun, plan: ProtocolPlan, frame: number): Scene {
   const cards = run.frameAt(frame).nodes.map(
     (node): Card => ({
-      ...{ name: node.name, label: node.name, kind: 'server' },
+      name: node.name,
+      label: node.name,
+      kind: 'server',
       ...plan.card(node, run, frame),
       ...(node.isRunning ? {} : { state: 'down', status: 'down' }),
     }),

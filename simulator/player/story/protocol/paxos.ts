@@ -90,7 +90,9 @@ function prepare(run: ProtocolRun, { frame, items }: Burst<Message>): Moment {
   const ballots = [...new Set(items.map(ballotOf))].sort((a, b) => a - b).map(String);
   const isLate = choicesOf(run).some((choice) => choice.frame < frame);
   return {
-    ...{ kind: 'prepare', frame, focus },
+    kind: 'prepare',
+    frame,
+    focus,
     what: `${listNames(focus)} ${byCount(focus, 'starts ballot', 'start ballots')} ${listNames(ballots)}.`,
     why: isLate
       ? `${listNames(focus)} ${byCount(focus, 'has', 'have')} not heard of the choice, and still ${byCount(focus, 'wants', 'want')} ${listNames(focus.map((name) => `"${wishOf(name)}"`))}. Paxos must now prevent a second choice.`
@@ -115,7 +117,11 @@ function propose(run: ProtocolRun, { frame, first, items }: Burst<Message>): Mom
       ? `${listNodes(backers)} had promised ballot ${ballot} first, so it may propose. But ${listNodes(outbid)} have since promised a higher one.`
       : `No promise has reported an accepted value, so ${from} may propose its own.`;
   const proposal = {
-    ...{ kind: 'propose', frame, focus: [from], why, arrows: arrowsOf(run, items, 'request', `accept ${value}`) },
+    kind: 'propose',
+    frame,
+    focus: [from],
+    why,
+    arrows: arrowsOf(run, items, 'request', `accept ${value}`),
     what: `${from} proposes "${value}" in ballot ${ballot}.`,
   };
   const refusals = messagesOf(run, new RegExp(`^REFUSE ${ballot}$`)).filter((refusal) =>
@@ -139,12 +145,10 @@ function promised(run: ProtocolRun, ballot: number, proposer: string, frame: num
   const labelOf = (reply: Message): string => (reportOf(reply) ? `promise + ${reportOf(reply)}` : `promise ${ballot}`);
   return [
     {
-      ...{
-        kind: 'promise',
-        frame,
-        focus: namesOf(acceptors),
-        arrows: replies.flatMap((reply) => arrowsOf(run, [reply], 'reply', labelOf(reply))),
-      },
+      kind: 'promise',
+      frame,
+      focus: namesOf(acceptors),
+      arrows: replies.flatMap((reply) => arrowsOf(run, [reply], 'reply', labelOf(reply))),
       what: `${listNodes(acceptors)} promise ballot ${ballot} to ${proposer}.${value === undefined ? '' : report}`,
       why:
         value !== undefined
@@ -157,7 +161,10 @@ function promised(run: ProtocolRun, ballot: number, proposer: string, frame: num
 function refused(run: ProtocolRun, { frame, first, items }: Burst<Message>, value: string): Moment {
   const focus = sendersOf(items);
   return {
-    ...{ kind: 'refuse', frame, focus, arrows: arrowsOf(run, items, 'failure', `refuse ${ballotOf(first)}`) },
+    kind: 'refuse',
+    frame,
+    focus,
+    arrows: arrowsOf(run, items, 'failure', `refuse ${ballotOf(first)}`),
     what: `${listNames(focus)} ${byCount(focus, 'refuses', 'refuse')} "${value}" in ballot ${ballotOf(first)}.`,
     why: 'An acceptor that has promised a higher ballot keeps its word. That stops a slower proposer from getting a second value chosen.',
   };
@@ -166,7 +173,10 @@ function refused(run: ProtocolRun, { frame, first, items }: Burst<Message>, valu
 function chosen(run: ProtocolRun, { frame, ballot, value, acceptors }: Choice, index: number): Moment {
   const replies = messagesOf(run, new RegExp(`^ACCEPTED ${ballot}$`)).filter((reply) => reply.frame <= frame);
   return {
-    ...{ kind: 'chosen', frame, focus: namesOf(acceptors), arrows: arrowsOf(run, replies, 'reply', 'accepted') },
+    kind: 'chosen',
+    frame,
+    focus: namesOf(acceptors),
+    arrows: arrowsOf(run, replies, 'reply', 'accepted'),
     what: `${listNodes(acceptors)} have accepted "${value}" in ballot ${ballot}, so it is chosen.`,
     why:
       index === 0
@@ -178,7 +188,10 @@ function chosen(run: ProtocolRun, { frame, ballot, value, acceptors }: Choice, i
 function announce(run: ProtocolRun, { frame, first, items }: Burst<Message>): Moment {
   const own = items.filter(({ entry }) => entry.from === first.entry.from);
   return {
-    ...{ kind: 'announce', frame, focus: [first.entry.from], arrows: arrowsOf(run, own, 'event', 'chosen') },
+    kind: 'announce',
+    frame,
+    focus: [first.entry.from],
+    arrows: arrowsOf(run, own, 'event', 'chosen'),
     what: `${first.entry.from} announces that "${first.entry.text.replace('CHOSEN ', '')}" is chosen.`,
     why: 'The acceptors reply only to the proposer, so it is the one that can count a majority.',
   };

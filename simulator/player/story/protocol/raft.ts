@@ -124,7 +124,10 @@ function elected(run: ProtocolRun, { frame, before, after, term }: Election): Mo
         ? `Voters compare the last entries of the logs, and prefer the later term. ${other === 0 ? `The log of ${voter?.name} is empty` : `The terms are equal, and the log of ${voter?.name} is shorter`}, so it votes for ${after.name}.`
         : `A candidate votes for itself, so one more vote gives ${after.name} a majority.`;
   return {
-    ...{ kind: 'elected', frame, focus: [after.name], arrows: arrowsOf(run, votes, 'reply', 'vote') },
+    kind: 'elected',
+    frame,
+    focus: [after.name],
+    arrows: arrowsOf(run, votes, 'reply', 'vote'),
     what: `${after.name} wins term ${term}${hasNoOp ? ', and logs a no-op' : ''}.`,
     why,
   };
@@ -136,7 +139,9 @@ function appended(run: ProtocolRun, change: Change): Moment[] {
   const { frame, after } = change;
   return [
     {
-      ...{ kind: 'append', frame, focus: [after.name] },
+      kind: 'append',
+      frame,
+      focus: [after.name],
       what: `${after.name} logs ${entry.value} in term ${entry.term}.`,
       why: `Only one server has ${entry.value}, the write that w1 sent. It is not committed, so w1 gets no reply yet.`,
       arrows: [{ from: CLIENT, to: after.name, label: entry.value, tone: 'request', isLost: false }],
@@ -150,7 +155,10 @@ function replicated(run: ProtocolRun, { frame, first, items }: Burst<Change>): M
   const removed = items.flatMap(({ before, after }) => logOf(before).filter(({ value }) => !has(after, value)));
   const copy = `${listNodes(followers)} ${byCount(followers, 'copies', 'copy')} the log of ${messages[0]?.entry.from ?? 'the leader'}`;
   return {
-    ...{ kind: 'replicate', frame, focus: namesOf(followers), arrows: arrowsOf(run, messages, 'request') },
+    kind: 'replicate',
+    frame,
+    focus: namesOf(followers),
+    arrows: arrowsOf(run, messages, 'request'),
     what: `${copy}${removed.length > 0 ? `, which overwrites ${listNames(removed.map(describe))}` : ''}.`,
     why: explainCopy(run, frame, first, removed),
   };
@@ -181,12 +189,10 @@ function refused(run: ProtocolRun, { frame, after }: Change): Moment[] {
   const [own, other] = [lastTermOf(after), lastTermOf(candidate)];
   return [
     {
-      ...{
-        kind: 'refuse',
-        frame,
-        focus: [after.name, candidate.name],
-        arrows: arrowsOf(run, [request], 'failure', 'vote for me?'),
-      },
+      kind: 'refuse',
+      frame,
+      focus: [after.name, candidate.name],
+      arrows: arrowsOf(run, [request], 'failure', 'vote for me?'),
       what: `${after.name} refuses to vote for ${candidate.name}.`,
       why:
         own > other && other > 0
@@ -219,7 +225,9 @@ function acknowledged(run: ProtocolRun, frame: number): Moment[] {
         : `A majority has ${value}, so this run promises to keep it (green). But it is from an earlier term, and real Raft would not commit it yet.`;
       return [
         {
-          ...{ kind: 'commit', frame, focus: [name] },
+          kind: 'commit',
+          frame,
+          focus: [name],
           what: `${name} commits ${value}, and tells w1.`,
           why: isOld ? rule : "The entry is from the leader's own term, so a majority is enough.",
           arrows: [{ from: name, to: CLIENT, label: 'OK', tone: 'reply', isLost: false }],

@@ -158,7 +158,10 @@ export function notifications(run: ScenarioRun): Moment[] {
   return groupsOf(events, keyOf).flatMap((group) => {
     const [, type = '', path] = group[0].entry.text.split(' ');
     const copies = group.map((event) => ({
-      ...{ kind: 'notified', what: '', focus: [event.entry.to], entryIndex: event.entryIndex },
+      kind: 'notified',
+      what: '',
+      focus: [event.entry.to],
+      entryIndex: event.entryIndex,
       frame: arrivalOf(run, event) ?? event.frame,
       why: 'A notification says that the znode has changed, but carries no data. To see its state, read it again.',
       arrows: [packetArrow(run, event)],

@@ -34,7 +34,11 @@ export const sceneOf =
     const { heading = 'in memory', rows = memoryRows } = picture;
     const server = { name: SERVER, label: serverLabel, kind: 'server', heading, rows: rows(run, index) } as const;
     const clientCard = (name: string): Card => ({
-      ...{ name, label: name, kind: 'client', heading: '', rows: [] },
+      name,
+      label: name,
+      kind: 'client',
+      heading: '',
+      rows: [],
       ...clientStatus(run, name, index, picture),
     });
     return {

@@ -69,7 +69,9 @@ function sessionEnd(run: ScenarioRun, client: string, index: number): Moment {
     return { ...moment, kind: 'expiry', what, why };
   }
   return {
-    ...{ ...moment, kind: 'close', entryIndex: request.entryIndex },
+    ...moment,
+    kind: 'close',
+    entryIndex: request.entryIndex,
     what: `${client} closes its session${deletion && `, and the server${deletion}`}.`,
     why: `A session that is closed ends at once, without waiting for its timeout.${rule}`,
     arrows: [{ ...packetArrow(run, request), label: 'close' }],

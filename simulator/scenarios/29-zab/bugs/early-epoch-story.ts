@@ -84,7 +84,10 @@ function newEpoch(run: EnsembleRun): Moment[] {
   const isEarly = currentEpoch === acceptedEpoch;
   return [
     {
-      ...{ kind: 'new-epoch', frame: diff.frame, focus: ['zoo1'], entryIndex: handshake.at(-1)?.entryIndex ?? -1 },
+      kind: 'new-epoch',
+      frame: diff.frame,
+      focus: ['zoo1'],
+      entryIndex: handshake.at(-1)?.entryIndex ?? -1,
       what: `zoo1 accepts epoch ${acceptedEpoch} from ${diff.entry.from}, ${isEarly ? 'and its currentEpoch is already' : 'but its currentEpoch is still'} ${currentEpoch}.`,
       why: isEarly
         ? 'That is the bug: zoo1 now claims to have the history of that epoch, although batch=8 has not reached it yet.'

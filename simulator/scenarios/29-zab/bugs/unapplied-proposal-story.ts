@@ -65,7 +65,10 @@ function emptyDiff(run: EnsembleRun): Moment[] {
   );
   return [
     {
-      ...{ kind: 'empty-diff', frame: diff.frame, focus: ['zoo1'], entryIndex: diff.entryIndex },
+      kind: 'empty-diff',
+      frame: diff.frame,
+      focus: ['zoo1'],
+      entryIndex: diff.entryIndex,
       what: `zoo1 reconnects. Its log matches that of ${diff.entry.from}, which sends an empty DIFF.`,
       why: 'A DIFF holds the writes that a log lacks. The leader never repeats the COMMIT of a write that the log already has.',
       arrows: quorumArrows(run, [...report.slice(-1), diff]),

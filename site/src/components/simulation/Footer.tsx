@@ -25,7 +25,8 @@ export default function Footer({ scenario, run, inputs, url, hasTally, onRestart
         {Object.entries(run.choices).map(([name, values]) => (
           <Choice
             key={name}
-            {...{ name, values }}
+            name={name}
+            values={values}
             chosen={choices[name]}
             onChoose={(value) => onRestart({ choices: { ...choices, [name]: value } })}
           />
@@ -39,7 +40,7 @@ export default function Footer({ scenario, run, inputs, url, hasTally, onRestart
           </button>
         )}
         <CopyLink url={url} />
-        {hasTally && <Outcomes key={JSON.stringify(choices)} world={run.world} {...{ scenario, choices }} />}
+        {hasTally && <Outcomes key={JSON.stringify(choices)} world={run.world} scenario={scenario} choices={choices} />}
       </div>
     </footer>
   );

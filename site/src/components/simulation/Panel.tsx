@@ -42,7 +42,11 @@ export default function Panel(props: PanelProps): ReactNode {
       </div>
     );
   }
-  return run === null ? <Placeholder /> : <LoadedPanel {...props} {...{ story, run, link, linkProblem }} />;
+  return run === null ? (
+    <Placeholder />
+  ) : (
+    <LoadedPanel {...props} story={story} run={run} link={link} linkProblem={linkProblem} />
+  );
 }
 
 interface LoadedProps extends PanelProps {
@@ -86,7 +90,10 @@ function LoadedPanel(props: LoadedProps): ReactNode {
       ) : (
         <Suspense fallback={<Placeholder />}>
           <PacketPlayer
-            {...{ scenario, freePlay, run, inputs }}
+            scenario={scenario}
+            freePlay={freePlay}
+            run={run}
+            inputs={inputs}
             load={story.load}
             cursor={frame}
             onCursor={setPacketFrame}
@@ -97,7 +104,10 @@ function LoadedPanel(props: LoadedProps): ReactNode {
         </Suspense>
       )}
       <Footer
-        {...{ scenario, run, inputs, url }}
+        scenario={scenario}
+        run={run}
+        inputs={inputs}
+        url={url}
         hasTally={!freePlay}
         onRestart={(changes) => {
           story.restart(changes);
@@ -143,7 +153,7 @@ function StoryMode({ scenario, freePlay = false, story, run }: LoadedProps): Rea
   const toggleLink = ({ from, to, state }: Link): void =>
     onAct({ kind: state === 'cut' ? 'heal link' : 'cut link', from, to });
   const canCut = (freePlay || showsFaults) && hasNetwork(run);
-  const faults = <Faults {...{ run, frame, freePlay, onAct }} canCutLinks={hasNetwork(run)} />;
+  const faults = <Faults run={run} frame={frame} freePlay={freePlay} onAct={onAct} canCutLinks={hasNetwork(run)} />;
   return (
     <>
       <div ref={stage}>
@@ -161,7 +171,7 @@ function StoryMode({ scenario, freePlay = false, story, run }: LoadedProps): Rea
         <summary>Packets and code of this step</summary>
         {showsPackets && (
           <Suspense fallback={<p className={styles.nothing}>The packets are loading …</p>}>
-            <StepPackets {...{ scenario, run, index }} choices={inputs.choices} />
+            <StepPackets scenario={scenario} run={run} index={index} choices={inputs.choices} />
           </Suspense>
         )}
       </details>

@@ -63,7 +63,7 @@ export default function Lanes({ steps, allSteps, position, onSeek }: Props): Rea
         >
           <svg width={layout.width} height={height} aria-hidden="true">
             <path className={styles.track} d={tracks(lanes, rowHeight, layout.width)} />
-            <Steps {...{ steps, layout, position, onSeek }} />
+            <Steps steps={steps} layout={layout} position={position} onSeek={onSeek} />
           </svg>
           <Label via={step.apache?.via ?? null} mark={mark} width={layout.width} />
         </div>

@@ -35,7 +35,7 @@ export default function Trace({ scenarios, chapter }: Props): ReactNode {
   return (
     <div ref={container} className={styles.trace} data-traces={scenarios}>
       <Suspense fallback={placeholder}>
-        {isNear ? <Traces {...{ scenarios, chapter, placeholder }} /> : placeholder}
+        {isNear ? <Traces scenarios={scenarios} chapter={chapter} placeholder={placeholder} /> : placeholder}
       </Suspense>
     </div>
   );

@@ -37,7 +37,13 @@ export function usePlayback(steps: readonly PlayerStep[]): Playback {
   const next = indexAt(position + 1);
   const [isPlaying, setPlaying] = usePlayTimer(isAtEnd ? null : next, STEP_MS / speed, setIndex);
   return {
-    ...{ shown, position, hasDetail, isPlaying, speed, setSpeed, setDetail },
+    shown,
+    position,
+    hasDetail,
+    isPlaying,
+    speed,
+    setSpeed,
+    setDetail,
     step: shown[position] as PlayerStep,
     seek(target: number): void {
       setPlaying(false);

@@ -51,7 +51,7 @@ export default function RunPlayer({ check, source, onShowLine, children }: Props
           <p>{check.invariant}</p>
         </header>
         <div className={clsx(panel.body, styles.body)}>
-          <RunViews {...{ recording, visible, cursor }} onSeek={controls.onSeek} />
+          <RunViews recording={recording} visible={visible} cursor={cursor} onSeek={controls.onSeek} />
           <div
             className={clsx(
               panel.caption,
@@ -66,7 +66,7 @@ export default function RunPlayer({ check, source, onShowLine, children }: Props
           <div className={clsx(panel.console, styles.console)}>
             <Controls
               {...controls}
-              {...{ cursor }}
+              cursor={cursor}
               first={1}
               last={steps.length}
               atMs={hasClock ? step.entry.atMs : null}
@@ -81,7 +81,10 @@ export default function RunPlayer({ check, source, onShowLine, children }: Props
               {children}
             </Controls>
             <YourCode
-              {...{ recording, step, source, onShowLine }}
+              recording={recording}
+              step={step}
+              source={source}
+              onShowLine={onShowLine}
               machine={machine === ALL_MACHINES ? actor : machine}
               line={isEnd ? (check.failure?.place?.line ?? step.line) : step.line}
             />

@@ -48,14 +48,21 @@ export default function RunViews({ recording, visible, cursor, onSeek }: Props):
       <div className={panel.stateViews}>
         <div className={panel.pane}>
           <p className={panel.paneTitle}>Network</p>
-          <Topology servers={hasServers ? state.servers : lanes} {...{ clients, frame, entries, activeIndex }} />
+          <Topology
+            servers={hasServers ? state.servers : lanes}
+            clients={clients}
+            frame={frame}
+            entries={entries}
+            activeIndex={activeIndex}
+          />
         </div>
         {tabs.length > 0 && <Tabs label="State of the check's run" tabs={tabs} selected={view} onSelect={setView} />}
       </div>
       <div className={panel.messages}>
         <SequenceDiagram
           title="the check's run"
-          {...{ lanes, entries }}
+          lanes={lanes}
+          entries={entries}
           firstNewIndex={activeIndex}
           atMs={frame.atMs}
           isEnd={cursor === steps.length}
@@ -88,7 +95,7 @@ function useTabs({ steps, transactions }: Recording, state: RunState, previous: 
   const tab = (label: string, content: ReactNode): Tab => ({ id: label, label, content });
   return [
     ...(votes ? [tab('Votes', <Votes servers={votes} />)] : []),
-    ...(logs ? [tab('Logs', <Logs {...{ servers, logs }} transactions={summaries} />)] : []),
+    ...(logs ? [tab('Logs', <Logs servers={servers} logs={logs} transactions={summaries} />)] : []),
     ...(replicas ? [tab('Tree', <Tree replicas={new Map(replicas)} previous={new Map(previous.replicas)} />)] : []),
     ...(replicas ? sessionTabs(viewsOf(state), allViews, atMs) : []),
   ];

@@ -39,7 +39,7 @@ export default function YourCode({ recording: { calls }, step, machine, source, 
         {latest.map(([index, call]) => (
           <Call key={index} call={call} isLatest={call.atMs === step.entry.atMs} />
         ))}
-        {line !== null && <Excerpt {...{ source, line, onShowLine }} />}
+        {line !== null && <Excerpt source={source} line={line} onShowLine={onShowLine} />}
         {latest.length === 0 && line === null && (
           <p className={panel.nothing}>
             {calls.length > 0 && 'None of your methods has run here yet. '}

@@ -24,7 +24,17 @@ export default function PacketPlayer(props: Props): ReactNode {
   const { scenario, freePlay, run, inputs, cursor, view, onView, isStateFirst } = props;
   const { caption, activeIndex, onSelect, onAct, onDrop, ...controls } = usePackets(props);
   const diagram = diagramOf(run, cursor);
-  const state = <StateViews {...{ run, cursor, diagram, activeIndex, view, onView, onAct }} />;
+  const state = (
+    <StateViews
+      run={run}
+      cursor={cursor}
+      diagram={diagram}
+      activeIndex={activeIndex}
+      view={view}
+      onView={onView}
+      onAct={onAct}
+    />
+  );
   const messages = (
     <div className={styles.messages}>
       <SequenceDiagram
@@ -52,7 +62,7 @@ export default function PacketPlayer(props: Props): ReactNode {
           <Controls {...controls} cursor={cursor} last={run.frames.length - 1} atMs={diagram.atMs} />
           <details className={styles.section} open={freePlay}>
             <summary>Inject a fault at this step</summary>
-            <Faults {...{ run, freePlay, onAct }} frame={cursor} canCutLinks={false} />
+            <Faults run={run} freePlay={freePlay} onAct={onAct} frame={cursor} canCutLinks={false} />
           </details>
           <StepCode
             world={run.world}

@@ -44,7 +44,9 @@ export default function StateViews(props: Props): ReactNode {
             servers={diagram.servers}
             entries={diagram.entries}
             clients={run.world === 'ensemble' ? clientsOf(run, cursor) : []}
-            {...{ frame, activeIndex, onAct }}
+            frame={frame}
+            activeIndex={activeIndex}
+            onAct={onAct}
           />
         )}
       </div>

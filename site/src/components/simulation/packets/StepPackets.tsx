@@ -56,7 +56,14 @@ export default function StepPackets({ scenario, choices, run, index }: Props): R
         </button>
         <p aria-live="polite">{entry && captionEntry(entry)}</p>
       </div>
-      <StepCode world={run.world} {...{ scenario, choices }} entries={run.entries} index={selected} startsOpen />
+      <StepCode
+        world={run.world}
+        scenario={scenario}
+        choices={choices}
+        entries={run.entries}
+        index={selected}
+        startsOpen
+      />
     </div>
   );
 }

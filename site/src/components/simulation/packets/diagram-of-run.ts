@@ -29,7 +29,9 @@ export function diagramOf(run: Run, frame: number): RunDiagram {
   const { atMs = 0, entryCount = 0 } = run.frames[frame] ?? {};
   const { clients = [], servers, entries } = partsOf(run, frame, entryCount);
   return {
-    ...{ servers, entries, atMs },
+    servers,
+    entries,
+    atMs,
     lanes: [...clients.map((name) => ({ name, label: name })), ...servers],
     isEnd: frame === run.frames.length - 1,
     pauseMs: run.world === 'server' ? STANDALONE_PAUSE_MS : PAUSE_MS,

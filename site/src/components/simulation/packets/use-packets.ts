@@ -60,7 +60,10 @@ export function usePackets({ run, inputs, load, cursor, onCursor }: PacketPositi
     return result;
   };
   return {
-    ...{ caption, isPlaying, speed, onSpeed },
+    caption,
+    isPlaying,
+    speed,
+    onSpeed,
     activeIndex: caption.entryIndex === -1 ? (run.frames[cursor]?.entryCount ?? 0) - 1 : caption.entryIndex,
     onSeek(frame): void {
       setPlaying(false);

@@ -36,7 +36,9 @@ export default function Picture({ steps, index, onLinkClick }: Props): ReactNode
           {links.map(({ link, path }) => (
             <Wire
               key={`${link.from} ${link.to}`}
-              {...{ link, path, onLinkClick }}
+              link={link}
+              path={path}
+              onLinkClick={onLinkClick}
               ends={`${labelOf(link.from)} and ${labelOf(link.to)}`}
             />
           ))}

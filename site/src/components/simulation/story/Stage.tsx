@@ -27,9 +27,9 @@ export default function Stage({ story, onLinkClick }: Props): ReactNode {
     // biome-ignore lint/a11y/noStaticElementInteractions: the keys are shortcuts for the buttons inside
     <div className={styles.stage} tabIndex={-1} onKeyDown={onKeyDown} data-stage>
       <div className={styles.picture}>
-        <Picture {...{ steps, index, onLinkClick }} />
+        <Picture steps={steps} index={index} onLinkClick={onLinkClick} />
       </div>
-      <Caption {...{ steps, index, isPlaying }} frames={run?.frames} />
+      <Caption steps={steps} index={index} isPlaying={isPlaying} frames={run?.frames} />
       <div className={styles.controls}>
         <button type="button" className={clsx(buttons.button, styles.play)} onClick={togglePlay}>
           {isPlaying ? 'Pause' : index === last ? 'Replay' : 'Play'}

@@ -51,7 +51,10 @@ export function useStory<W extends ScenarioKind>(
   const [isPlaying, setPlaying] = usePlayTimer(next, readingTimeMs(steps[index]), setPosition);
   return {
     ...loader,
-    ...{ steps, index, isPlaying, setPlaying },
+    steps,
+    index,
+    isPlaying,
+    setPlaying,
     seek(target): void {
       setPlaying(false);
       setPosition(clamp(target));

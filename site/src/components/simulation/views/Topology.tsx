@@ -58,7 +58,17 @@ export default function Topology({ servers, clients = [], frame, entries, active
           const isCut = isBlocked(frame, from, to) || isBlocked(frame, to, from);
           const label = `${isCut ? 'Heal' : 'Cut'} the link between ${displayName(from)} and ${displayName(to)}`;
           const toggle = onAct && ((): void => onAct({ kind: isCut ? 'heal link' : 'cut link', from, to }));
-          return <Link key={`${from} ${to}`} from={at(from)} to={at(to)} {...{ label, isCut, isIdle, toggle }} />;
+          return (
+            <Link
+              key={`${from} ${to}`}
+              from={at(from)}
+              to={at(to)}
+              label={label}
+              isCut={isCut}
+              isIdle={isIdle}
+              toggle={toggle}
+            />
+          );
         })}
         {servers.map((lane) => (
           <Machine key={lane.name} lane={lane} at={at(lane.name)} />
