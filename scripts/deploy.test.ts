@@ -12,10 +12,10 @@ import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { siteText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { project, runOrThrow } from '#tests/harness/packed-package.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 
 /** Loads the validators with `require`, because the Kubernetes models are selected by name at run time. */
 const load = createRequire(import.meta.url);

@@ -9,11 +9,11 @@ import { zipSync } from 'fflate';
 import { expect, test } from 'vitest';
 import { createTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { pageExamples } from '#tests/harness/page-examples.node.js';
 import { isLinux } from '#tests/harness/platform.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 import { scenarioNames } from './catalog.node.js';
 
 const COMMAND = ['--import', 'tsx', fileURLToPath(new URL('./main.node.ts', import.meta.url))];

@@ -5,11 +5,12 @@
  *
  * The newest snapshot is then incomplete, so the server has to replay the whole log since the previous one.
  */
+
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { LatencyHistogram } from '#runtime/latency-histogram.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import type { Progress } from '../interleave.node.js';
 import { type LoadCounters, type LoadSession, openLoadSession } from '../load/load-session.node.js';
 import { withTimeout } from '../load/timeout.node.js';
@@ -108,14 +109,17 @@ function assertNoErrors({ errors }: LoadCounters): void {
 }
 
 async function waitForSnapshots(dataDir: string, timeoutMs: number): Promise<void> {
-  const deadlineMs = performance.now() + timeoutMs;
   const list = async (): Promise<string[]> => snapshotZxids(await readdir(join(dataDir, VERSION_DIR)));
   const seen = new Set(await list());
-  for (const target = seen.size + SNAPSHOTS; seen.size < target; ) {
-    if (performance.now() > deadlineMs) throw new Error(`${SNAPSHOTS} snapshots did not begin in ${timeoutMs} ms`);
-    await sleep(POLL_INTERVAL_MS);
+  const target = seen.size + SNAPSHOTS;
+  const haveBegun = async (): Promise<boolean> => {
     for (const zxid of await list()) seen.add(zxid);
-  }
+    return seen.size >= target;
+  };
+  await eventually(`${SNAPSHOTS} snapshots have begun`, haveBegun, undefined, {
+    timeoutMs,
+    intervalMs: POLL_INTERVAL_MS,
+  });
 }
 
 /** Zoowalk writes a snapshot under a temporary name that contains the final one, so the zxid identifies it. */

@@ -5,10 +5,11 @@
  * Each round starts each server twice from the same data. The first run never takes a snapshot while serving. The
  * second takes snapshots back to back, because its log size threshold is tiny.
  */
+
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseSnapshotName, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
+import { pollUntil } from '#tests/harness/eventually.node.js';
 import { cpuSecondsOf, rssBytesOf } from '#tests/processes/process-stat.node.js';
 import { loadServer, type Progress, waitUntilIdle } from '../interleave.node.js';
 import type { Load } from '../load/load-plan.js';
@@ -75,7 +76,8 @@ async function measureServer(kind: Competitor, initialDataDir: string, settings:
 }
 
 async function runWriteLoad(server: BenchServer, { warmUpSeconds, measuredSeconds }: Settings) {
-  while (listDataFiles(server).some((name) => name.startsWith(UNFINISHED_PREFIX))) await sleep(100);
+  const isFinished = (): boolean => !listDataFiles(server).some((name) => name.startsWith(UNFINISHED_PREFIX));
+  await pollUntil(isFinished, { timeoutMs: Number.POSITIVE_INFINITY });
   await waitUntilIdle(server.members.map(({ pid }) => pid));
   await loadServer(server, 'set', LOAD, FIRST_WARM_UP_MS, 1000);
   return loadServer(server, 'set', LOAD, warmUpSeconds * 1000, measuredSeconds * 1000);

@@ -7,12 +7,12 @@ import { connect } from '#10-client-cnxn/api/connect.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { isPing, type PacketEntry, Transcript } from '#simulator/cluster/server/transcript.js';
+import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import { LiveDiagram } from '../runner/live/live-diagram.node.js';
-import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
+import { recordClientPackets } from '../runner/live/recording-proxy.node.js';
 
 const isApache = peers.apacheServer.isInstalled();
 const YOURS = 'your client';
@@ -23,25 +23,16 @@ const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 console.log(`\nRunning a client with your code against the ${SERVER} …`);
 const diagram = new LiveDiagram();
 await using server = isApache ? await startApacheServer() : await startZoowalkProcess();
-await using proxy = new RecordingProxy();
-const { entries } = new Transcript(proxy, RECORDED_PORT);
-let drawn = 0;
 /** Selects the packet to drop. Dropping it also closes the connection. */
 let shouldDrop = (_packet: PacketEntry): boolean => false;
-proxy.onEvent(() => {
-  const newEntries = entries.slice(drawn);
-  drawn = entries.length;
-  for (const entry of newEntries) {
-    if (entry.kind !== 'packet' || isPing(entry)) continue;
-    const isDropped = shouldDrop(entry);
-    diagram.message(entry.from, entry.to, entry.text, isDropped);
-    if (isDropped) proxy.closeConnections();
-  }
+await using proxy = await recordClientPackets({ from: YOURS, to: SERVER, port: server.port }, (packet) => {
+  const isDropped = shouldDrop(packet);
+  diagram.message(packet.from, packet.to, packet.text, isDropped);
+  if (isDropped) proxy.closeConnections();
 });
 
-const port = await proxy.addRoute(YOURS, SERVER, server.port);
 diagram.section('Your client connects');
-const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 100 });
+const client = await connect(QUIET_WORLD, `127.0.0.1:${proxy.port}`, { retryDelayMs: 100 });
 const otherClient = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
 await otherClient.create('/payout', '3');
 

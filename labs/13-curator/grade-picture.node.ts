@@ -7,12 +7,11 @@ import { connect } from '#10-client-cnxn/api/connect.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { isPing, type PacketEntry, Transcript } from '#simulator/cluster/server/transcript.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import { LiveDiagram } from '../runner/live/live-diagram.node.js';
-import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
+import { recordClientPackets } from '../runner/live/recording-proxy.node.js';
 
 const isApache = peers.apacheServer.isInstalled();
 const YOURS = 'your cache';
@@ -23,26 +22,18 @@ const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
 console.log(`\nRunning a cache with your code against the ${SERVER} …`);
 const diagram = new LiveDiagram();
 await using server = isApache ? await startApacheServer() : await startZoowalkProcess();
-await using proxy = new RecordingProxy();
-const { entries } = new Transcript(proxy, RECORDED_PORT);
-let drawn = 0;
 /** While true, the proxy closes the connection on any packet. */
 let isPartitioned = false;
-proxy.onEvent(() => {
-  const newEntries = entries
-    .slice(drawn)
-    .filter((entry): entry is PacketEntry => entry.kind === 'packet' && !isPing(entry));
-  drawn = entries.length;
-  if (isPartitioned && newEntries.length > 0) proxy.closeConnections();
-  else for (const { from, to, text } of newEntries) diagram.message(from, to, text, false);
+await using proxy = await recordClientPackets({ from: YOURS, to: SERVER, port: server.port }, ({ from, to, text }) => {
+  if (isPartitioned) proxy.closeConnections();
+  else diagram.message(from, to, text);
 });
 
-const port = await proxy.addRoute(YOURS, SERVER, server.port);
 const otherClient = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
 for (const path of ['/payout', '/payout/w1', '/payout/w2']) await otherClient.create(path);
 
 diagram.section('Your cache is opened');
-const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 100 });
+const client = await connect(QUIET_WORLD, `127.0.0.1:${proxy.port}`, { retryDelayMs: 100 });
 const cache = await openCache(client, '/payout');
 const changes = cache.changes();
 

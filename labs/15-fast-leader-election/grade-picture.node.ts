@@ -7,8 +7,9 @@ import { type ServerId, serverId } from '#14-leader-election/servers/server-id.j
 import { decodeNotification } from '#15-fast-leader-election/notification.js';
 import { formatShortVote } from '#15-fast-leader-election/reporting/vote-format.js';
 import { VotingMember, type VotingMemberOptions } from '#tests/fixtures/voting-member.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { EnsembleUnderTest, eventually } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import { LiveDiagram } from '../runner/live/live-diagram.node.js';
 

@@ -7,14 +7,13 @@ import { connect } from '#10-client-cnxn/api/connect.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { isPing, Transcript } from '#simulator/cluster/server/transcript.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { spawnKazoo } from '#tests/peers/kazoo.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import { LiveDiagram } from '../runner/live/live-diagram.node.js';
-import { RECORDED_PORT, RecordingProxy } from '../runner/live/recording-proxy.node.js';
+import { recordClientPackets } from '../runner/live/recording-proxy.node.js';
 
 const PATH = '/payout/lock';
 const usesApacheServer = peers.apacheServer.isInstalled();
@@ -37,18 +36,11 @@ lock.release()
 console.log(`\nPassing your lock between your client and ${OTHER}, on ${SERVER} …`);
 const diagram = new LiveDiagram();
 await using server = usesApacheServer ? await startApacheServer() : await startZoowalkProcess();
-await using proxy = new RecordingProxy();
-const { entries } = new Transcript(proxy, RECORDED_PORT);
-let drawn = 0;
-proxy.onEvent(() => {
-  for (; drawn < entries.length; drawn++) {
-    const entry = entries[drawn];
-    if (entry?.kind === 'packet' && !isPing(entry)) diagram.message(entry.from, entry.to, abbreviateIds(entry.text));
-  }
-});
+await using proxy = await recordClientPackets({ from: YOURS, to: SERVER, port: server.port }, ({ from, to, text }) =>
+  diagram.message(from, to, abbreviateIds(text)),
+);
 
-const port = await proxy.addRoute(YOURS, SERVER, server.port);
-const client = await connect(QUIET_WORLD, `127.0.0.1:${port}`, { retryDelayMs: 100 });
+const client = await connect(QUIET_WORLD, `127.0.0.1:${proxy.port}`, { retryDelayMs: 100 });
 const observer = await connect(QUIET_WORLD, `127.0.0.1:${server.port}`);
 const mutex = new Mutex(client, PATH, YOURS);
 

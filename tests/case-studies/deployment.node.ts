@@ -4,10 +4,10 @@
  * Invariants: every name that a JVM can resolve is a loopback address, and its home and temporary directories are inside
  * a directory that disposal removes.
  */
+
 import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex } from '#06-network-protocol/ids.js';
@@ -19,10 +19,12 @@ import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-dir
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import { JavaProcess } from '#tests/case-studies/java-process.node.js';
 import { LOOPBACK, type Watch, Wiretap } from '#tests/case-studies/wiretap.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { type Application, applicationJars } from '#tests/peers/jars.node.js';
 import { classPathOptions, FAST_STARTUP_OPTIONS, propertyOptions } from '#tests/peers/java.node.js';
 import { javaBinary } from '#tests/peers/peers.node.js';
 import { HANG_TIMEOUT_MS, runProgram } from '#tests/processes/child-process.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 export interface Znode {
   readonly path: string;
@@ -47,7 +49,7 @@ export interface Launch {
 
 /** Two brokers may start at once, and each takes several times as long as a ZooKeeper server. */
 const TIMEOUT_MS = 3 * HANG_TIMEOUT_MS;
-const POLL_INTERVAL_MS = 200;
+const POLLING = { timeoutMs: TIMEOUT_MS, intervalMs: 200 };
 const LOG_TAIL_LINES = 15;
 /** Most code runs only at startup, so compiling it, or collecting garbage to make room for its classes, is wasted. */
 const JVM_OPTIONS = ['-Xmx192m', '-XX:MetaspaceSize=96m', '-XX:CompileThresholdScaling=5'];
@@ -61,6 +63,7 @@ export class Deployment implements AsyncDisposable {
   readonly client: ZooKeeper;
   readonly directory: string = createTempDirectory();
   readonly processes: JavaProcess[] = [];
+  private readonly proxies: TcpProxy[] = [];
   private readonly application: Application;
   private readonly onWait: (description: string) => void;
 
@@ -103,8 +106,12 @@ export class Deployment implements AsyncDisposable {
   async launch(name: string, describe: (connectString: string) => Launch): Promise<JavaProcess> {
     const { members } = this.ensemble;
     const member = members[this.processes.length % members.length];
-    const tap = await Wiretap.start(Number(member?.connectString.split(':')[1]));
-    const { args, properties, env = {} } = describe(tap.connectString);
+    const tap = new Wiretap();
+    const proxy = await TcpProxy.open(Number(member?.connectString.split(':')[1]), {
+      createTap: () => tap.createTap(),
+    });
+    this.proxies.push(proxy);
+    const { args, properties, env = {} } = describe(`${LOOPBACK}:${proxy.port}`);
     const jvm = new JavaProcess(name, tap, [...this.jvmOptions(name), ...propertyOptions(properties), ...args], env);
     this.processes.push(jvm);
     return jvm;
@@ -124,15 +131,13 @@ export class Deployment implements AsyncDisposable {
    */
   async until(description: string, condition: () => boolean | Promise<boolean>): Promise<void> {
     this.onWait(`waiting until ${description}`);
-    const deadlineMs = performance.now() + TIMEOUT_MS;
-    while (!(await condition())) {
+    const holds = async (): Promise<boolean> => {
+      if (await condition()) return true;
       const crashed = this.processes.filter(({ isRunning, mayExit }) => !isRunning && !mayExit);
       if (crashed.length > 0) throw new Error(`a process exited before ${description}.${logTails(crashed)}`);
-      if (performance.now() > deadlineMs) {
-        throw new Error(`timeout after ${TIMEOUT_MS} ms waiting until ${description}.${logTails(this.processes)}`);
-      }
-      await delay(POLL_INTERVAL_MS);
-    }
+      return false;
+    };
+    await eventually(description, holds, () => logTails(this.processes), POLLING);
   }
 
   /** Has the leader expire the sessions of a process now, as it would after their timeout. */
@@ -154,7 +159,7 @@ export class Deployment implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.processes.map((jvm) => jvm.kill()));
-    for (const { tap } of this.processes) tap[Symbol.dispose]();
+    for (const proxy of this.proxies) await proxy[Symbol.asyncDispose]();
     await this.client.close();
     await this.ensemble.close();
     removeTempDirectory(this.directory);

@@ -1,8 +1,8 @@
 /**
- * A proxy between one process and a ZooKeeper server that decodes their traffic. The server cannot tell us as much: its
+ * Decodes the traffic between one process and a ZooKeeper server. The server cannot tell us as much: its
  * log has no reads, and `wchc` lists no child watches.
  */
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+
 import type { ConnectResponse, ReplyHeader, RequestHeader, SetWatches2, WatcherEvent } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { EventType, eventTypeName } from '#06-network-protocol/event-types.js';
@@ -10,6 +10,7 @@ import type { MultiResult, MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
 import { type Packet, PacketDecoder } from '#06-network-protocol/packet-decoder.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import type { Tap } from '#tests/processes/tcp-proxy.node.js';
 
 export const LOOPBACK = '127.0.0.1';
 
@@ -50,67 +51,35 @@ interface Request {
 
 const WRITES = /^(?:create|delete|setData|setACL|multi$)/;
 
-export class Wiretap implements Disposable {
+export class Wiretap {
   readonly exchanges: Exchange[] = [];
   /** The notifications so far, such as `NodeDeleted /controller`. */
   readonly events: string[] = [];
   /** The timeout of each session that the process has opened, by session ID. */
   readonly sessionTimeoutsMs = new Map<bigint, number>();
-  private readonly connections = new Map<Socket, Set<Watch>>();
-  private readonly server: Server;
-
-  private constructor(serverPort: number) {
-    this.server = createServer({ noDelay: true }, (client) => this.relay(client, serverPort));
-  }
-
-  static async start(serverPort: number): Promise<Wiretap> {
-    const tap = new Wiretap(serverPort);
-    await new Promise<void>((resolve) => tap.server.listen(0, LOOPBACK, resolve));
-    return tap;
-  }
-
-  get connectString(): string {
-    return `${LOOPBACK}:${(this.server.address() as AddressInfo).port}`;
-  }
+  /** The watches of each open connection. */
+  private readonly connections = new Set<Set<Watch>>();
 
   /** The watches that are set now. It does not follow `removeWatches`, which neither Kafka nor Dubbo sends in these runs. */
   get watches(): Watch[] {
-    return [...this.connections.values()].flatMap((watches) => [...watches]).sort();
+    return [...this.connections].flatMap((watches) => [...watches]).sort();
   }
 
-  [Symbol.dispose](): void {
-    this.server.close();
-    for (const client of this.connections.keys()) client.destroy();
-  }
-
-  private relay(client: Socket, serverPort: number): void {
-    const server = connect({ port: serverPort, host: LOOPBACK, noDelay: true });
+  /** Returns the tap for a new connection through a `TcpProxy`. */
+  createTap(): Tap {
     const decoder = new PacketDecoder();
     const pending = new Map<number, Request>();
     const watches = new Set<Watch>();
-    this.connections.set(client, watches);
-    client.on('data', (chunk) => {
-      for (const { kind, details } of decoder.feedClientBytes(chunk)) {
-        if (kind !== 'request') continue;
-        const { xid, type } = details.header as RequestHeader;
-        if (type !== OpCode.ping) pending.set(xid, { type, fields: details.record ?? {} });
-      }
-    });
-    server.on('data', (chunk) => {
-      for (const packet of decoder.feedServerBytes(chunk)) this.onServerPacket(packet, pending, watches);
-    });
-    for (const [from, to] of [
-      [client, server],
-      [server, client],
-    ] as const) {
-      from.pipe(to);
-      from.on('error', () => {});
-      from.once('close', () => {
-        // A server forgets the watches of a closed connection.
-        this.connections.delete(client);
-        to.end();
-      });
-    }
+    this.connections.add(watches);
+    return {
+      onData: (direction, bytes) => {
+        if (direction === 'toTarget')
+          for (const packet of decoder.feedClientBytes(bytes)) trackRequest(packet, pending);
+        else for (const packet of decoder.feedServerBytes(bytes)) this.onServerPacket(packet, pending, watches);
+      },
+      // A server forgets the watches of a closed connection.
+      onClose: () => this.connections.delete(watches),
+    };
   }
 
   private onServerPacket({ kind, details }: Packet, pending: Map<number, Request>, watches: Set<Watch>): void {
@@ -131,6 +100,12 @@ export class Wiretap implements Disposable {
       this.exchanges.push(toExchange(request, err, details.record ?? {}));
     }
   }
+}
+
+function trackRequest({ kind, details }: Packet, pending: Map<number, Request>): void {
+  if (kind !== 'request') return;
+  const { xid, type } = details.header as RequestHeader;
+  if (type !== OpCode.ping) pending.set(xid, { type, fields: details.record ?? {} });
 }
 
 function watchesSetBy({ type, fields }: Request, error: number): Watch[] {

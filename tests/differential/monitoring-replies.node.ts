@@ -1,7 +1,7 @@
 /** Records a server's replies to every four-letter word and admin command, for comparison with another server's. */
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { maskReply } from '#tests/differential/monitoring-masks.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 
 export interface MonitoringPorts {
   readonly client: number;

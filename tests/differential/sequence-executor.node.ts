@@ -3,6 +3,7 @@
  * a barrier, since the server sends in order. Every observation therefore belongs to its step, and events and replies
  * keep the server's order.
  */
+
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { ReplyHeader, WatcherEvent } from '#05-jute/records/proto.js';
@@ -26,6 +27,7 @@ import {
   type Slot,
   type Step,
 } from '#tests/differential/step.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 
 /** A session that should expire does so within this timeout plus one tick. The server needs a short tick. */
 const SHORT_TIMEOUT_MS = 200;
@@ -185,10 +187,10 @@ export class SequenceExecutor implements AsyncDisposable {
     observations.push(...(await this.reconnect(slot, session, SHORT_TIMEOUT_MS)));
     await this.drop(slot);
     const path = resolveBody(MARKER, this.root, 0n) as string;
-    for (;;) {
-      if ((await this.admin.call('exists', { path, watch: false })).err !== 0) break;
-      await new Promise((resolve) => setTimeout(resolve, 10));
-    }
+    await eventually(
+      'the session expires',
+      async () => (await this.admin.call('exists', { path, watch: false })).err !== 0,
+    );
     return [...observations, { slot, kind: 'expired', about: '', fields: {} }];
   }
 

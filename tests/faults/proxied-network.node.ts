@@ -3,15 +3,15 @@
  * of its own, so a fault can affect one server and one direction without root privileges.
  */
 import { Buffer } from 'node:buffer';
-import { FaultProxy } from '#tests/faults/fault-proxy.node.js';
 import type { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 /** Carries the connections that server `from` opens to server `to`. */
 interface Link {
   readonly from: number;
   readonly to: number;
-  readonly quorum: FaultProxy;
-  readonly election: FaultProxy;
+  readonly quorum: TcpProxy;
+  readonly election: TcpProxy;
 }
 
 export class ProxiedNetwork implements AsyncDisposable {
@@ -30,8 +30,8 @@ export class ProxiedNetwork implements AsyncDisposable {
         links.push({
           from,
           to,
-          quorum: await FaultProxy.open(quorumPort),
-          election: await FaultProxy.open(electionPort),
+          quorum: await TcpProxy.open(quorumPort),
+          election: await TcpProxy.open(electionPort),
         });
       }
     }
@@ -85,16 +85,16 @@ export class ProxiedNetwork implements AsyncDisposable {
     await Promise.all(proxiesOf(this.links).map((proxy) => proxy[Symbol.asyncDispose]()));
   }
 
-  private openedBy(server: number): FaultProxy[] {
+  private openedBy(server: number): TcpProxy[] {
     return proxiesOf(this.links.filter(({ from }) => from === server));
   }
 
-  private leadingTo(server: number): FaultProxy[] {
+  private leadingTo(server: number): TcpProxy[] {
     return proxiesOf(this.links.filter(({ to }) => to === server));
   }
 }
 
-const proxiesOf = (links: readonly Link[]): FaultProxy[] => links.flatMap(({ quorum, election }) => [quorum, election]);
+const proxiesOf = (links: readonly Link[]): TcpProxy[] => links.flatMap(({ quorum, election }) => [quorum, election]);
 
 /** Every port from `freePort` has five digits, so the length prefix of the message stays correct. */
 const replacePort = (chunk: Buffer, port: number, replacement: number): Buffer =>

@@ -8,10 +8,10 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { FaultContext } from '#tests/faults/fault-context.js';
-import { FaultProxy } from '#tests/faults/fault-proxy.node.js';
 import { LARGE_NODE_BYTES, RECOVERY_LIMIT_MS } from '#tests/faults/limits.js';
 import { CLIENT_OPTIONS } from '#tests/faults/recorded-clients.node.js';
 import { Violation, waitUntilResolved } from '#tests/faults/violation.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 const READERS = 10;
 const READS = 200;
@@ -20,7 +20,7 @@ const UNREAD_MS = 1000;
 interface Reader {
   readonly client: ZooKeeper;
   /** Blocking the replies in this proxy is how the client stops reading. */
-  readonly proxy: FaultProxy;
+  readonly proxy: TcpProxy;
 }
 
 export async function readSlowly({ ensemble }: FaultContext, id: number): Promise<void> {
@@ -50,7 +50,7 @@ export async function readSlowly({ ensemble }: FaultContext, id: number): Promis
 
 /** The client is not recorded, to keep the large replies out of the history. */
 async function openReader(port: number): Promise<Reader> {
-  const proxy = await FaultProxy.open(port);
+  const proxy = await TcpProxy.open(port);
   const client = await connect(`127.0.0.1:${proxy.port}`, { ...CLIENT_OPTIONS, sessionTimeoutMs: RECOVERY_LIMIT_MS });
   return { client, proxy };
 }

@@ -1,7 +1,5 @@
 /** The error type for failed fault-test checks, and helpers that wait with a deadline. */
-import { setTimeout as sleep } from 'node:timers/promises';
-
-const POLL_MS = 50;
+import { pollUntil } from '#tests/harness/eventually.node.js';
 
 export class Violation extends Error {
   override readonly name = 'Violation';
@@ -24,14 +22,13 @@ export async function waitUntilResolved(
   limitMs: number,
   findProblem: () => Promise<string | null> | string | null,
 ): Promise<void> {
-  const deadlineMs = performance.now() + limitMs;
-  for (;;) {
-    const isLastAttempt = performance.now() > deadlineMs;
-    const problem = await findProblem();
-    if (problem === null) return;
-    if (isLastAttempt) throw new Violation(check, `after ${limitMs / 1000} s, ${problem}`);
-    await sleep(POLL_MS);
-  }
+  let problem: string | null = null;
+  const isResolved = async (): Promise<boolean> => {
+    problem = await findProblem();
+    return problem === null;
+  };
+  if (!(await pollUntil(isResolved, { timeoutMs: limitMs })))
+    throw new Violation(check, `after ${limitMs / 1000} s, ${problem}`);
 }
 
 /**

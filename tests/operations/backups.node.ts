@@ -7,12 +7,12 @@ import { formatSnapshotName } from '#20-data-files/file-names.js';
 import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { Violation } from '#tests/faults/violation.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import type { Deployment } from '#tests/operations/deployment.node.js';
 import { ExpectedTree } from '#tests/operations/expected-tree.js';
 import { SequenceError } from '#tests/operations/steps.js';
 import { copyFiles, newestSnapshot, postSnapshot, requestSnapshot } from '#tests/operations/tools.node.js';
 import type { Writer } from '#tests/operations/writer.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 
 interface Backup {
   readonly directory: string;

@@ -9,10 +9,11 @@ import { formatProperties } from '#07-standalone-startup/config/properties-write
 import { freePort } from '#runtime/node/free-port.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { mainJars, oldestJars } from '#tests/peers/jars.node.js';
 import { classPathOptions, FAST_STARTUP_OPTIONS, jvmOptions, propertyOptions } from '#tests/peers/java.node.js';
 import { assertInstalled, javaBinary, peers } from '#tests/peers/peers.node.js';
-import { HANG_TIMEOUT_MS, spawnManaged } from '#tests/processes/child-process.node.js';
+import { spawnManaged } from '#tests/processes/child-process.node.js';
 
 export interface ApacheServerOptions {
   /** Which of the two releases in pom.xml to run. Default: `main`. */
@@ -177,18 +178,11 @@ function runtimeOptions({ release = 'main', javaOptions, classPath = [] }: Apach
 /** If probed before its database is loaded, 3.8.0 fails internally and leaves the connection open without replying. */
 const PROBE_TIMEOUT_MS = 250;
 
-const POLL_INTERVAL_MS = 40;
-
-async function waitUntilReady(port: number, ready: 'serving' | 'running', hasExited: () => boolean): Promise<void> {
-  const deadlineMs = performance.now() + HANG_TIMEOUT_MS;
-  while (performance.now() < deadlineMs) {
-    if (hasExited()) throw new Error('the process exited');
+function waitUntilReady(port: number, ready: 'serving' | 'running', hasExited: () => boolean): Promise<void> {
+  return eventually('it replies', async () => {
     const command = ready === 'serving' ? 'srvr' : 'ruok';
     const reply = await sendFourLetterWord(port, command, '127.0.0.1', PROBE_TIMEOUT_MS).catch(() => '');
-    if (ready === 'serving' ? reply.includes('Mode: ') : reply === 'imok') {
-      if (!hasExited()) return;
-    }
-    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
-  }
-  throw new Error(`timeout after ${HANG_TIMEOUT_MS} ms waiting for a reply`);
+    if (hasExited()) throw new Error('the process exited');
+    return ready === 'serving' ? reply.includes('Mode: ') : reply === 'imok';
+  });
 }

@@ -6,9 +6,9 @@ import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '#runtime/node/free-port.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { assertInstalled, etcdBinary, etcdctlBinary, peers } from '#tests/peers/peers.node.js';
 import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#tests/processes/interactive-process.node.js';
 
 export interface EtcdMember {

@@ -2,6 +2,7 @@
  * A local test ensemble with its own ports and data directories. Each member can be an Apache or Zoowalk process, and
  * can be started, killed and restarted in any order.
  */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
@@ -10,8 +11,8 @@ import { serverId } from '#14-leader-election/servers/server-id.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { type ApacheServer, type ApacheServerOptions, startApacheServer } from '#tests/peers/apache-server.node.js';
-import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import {
   startZoowalkProcess,
   type ZoowalkProcess,
@@ -255,24 +256,6 @@ export class EnsembleUnderTest implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const id of [...this.running.keys()]) await this.kill(id);
     removeTempDirectory(this.directory);
-  }
-}
-
-/**
- * Polls until the condition holds.
- * @param describeState describes the current state, for the error message
- * @throws {Error} (as a rejection) after `HANG_TIMEOUT_MS`
- */
-export async function eventually(
-  description: string,
-  condition: () => boolean | Promise<boolean>,
-  describeState: () => unknown = () => '',
-): Promise<void> {
-  const deadlineMs = performance.now() + HANG_TIMEOUT_MS;
-  while (!(await condition())) {
-    if (performance.now() > deadlineMs)
-      throw new Error(`timeout after ${HANG_TIMEOUT_MS} ms waiting until ${description}: ${describeState()}`);
-    await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
 

@@ -5,8 +5,8 @@ import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { readTree, type TreeImage } from '#tests/clients/tree-image.js';
 import type { ServerProcess } from '#tests/harness/describe-server-processes.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import { authenticateAsOwner } from '#tests/workloads/all-txn-types.js';
 

@@ -1,14 +1,15 @@
 /** Runs a scenario's script on real processes, which a `Launcher` starts. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
-import { FaultProxy } from '#tests/faults/fault-proxy.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { EnsembleUnderTest, pauseProcess } from '#tests/processes/ensemble-under-test.node.js';
 import type { InteractiveProcess } from '#tests/processes/interactive-process.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 import type { Scenario } from '../scenario.js';
 import type { Client, ClientOptions, RecipeClient, Stage } from './stage.js';
 
@@ -39,7 +40,6 @@ export interface ServerFiles {
 }
 
 const HOST = '127.0.0.1';
-const POLL_INTERVAL_MS = 50;
 const TICK_TIME_MS = 2000;
 /** A day, so that neither a slow machine nor a reader at a breakpoint ends a session or dissolves a quorum. */
 export const PATIENCE_MS = 86_400_000;
@@ -148,7 +148,7 @@ export class RealStage implements Stage, AsyncDisposable {
   }
 
   async connectRecipes(id: number, name: string): Promise<RecipeClient> {
-    const proxy = await FaultProxy.open(this.ensemble.member(id).clientPort);
+    const proxy = await TcpProxy.open(this.ensemble.member(id).clientPort);
     this.running.set(`${name}'s proxy`, proxy);
     const args = [`${HOST}:${proxy.port}`, String(PATIENCE_MS)];
     const client = await this.drive(name, await this.launcher.startRecipeClient(name, args));
@@ -220,13 +220,12 @@ export class RealStage implements Stage, AsyncDisposable {
   }
 
   async until(description: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-    const deadlineMs = performance.now() + this.timeoutMs;
-    while (!(await condition())) {
+    const holds = async (): Promise<boolean> => {
+      if (await condition()) return true;
       if (this.crash) throw this.crash;
-      if (performance.now() > deadlineMs)
-        throw new Error(`timeout after ${this.timeoutMs} ms waiting until ${description}`);
-      await delay(POLL_INTERVAL_MS);
-    }
+      return false;
+    };
+    await eventually(description, holds, undefined, { timeoutMs: this.timeoutMs });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

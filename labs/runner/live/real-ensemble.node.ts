@@ -13,11 +13,11 @@ import { connect } from '#10-client-cnxn/api/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
+import type { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 import { LiveDiagram } from './live-diagram.node.js';
-import { RECORDED_PORT, RecordingProxy } from './recording-proxy.node.js';
+import { recordQuorumPackets } from './recording-proxy.node.js';
 
 const SERVER_IDS = [1, 2, 3];
 /** Discards the clients' warnings, since connection loss is expected here. */
@@ -33,7 +33,8 @@ interface RealEnsembleOptions {
 export class RealEnsemble implements AsyncDisposable {
   readonly learnerId: number;
   private readonly cluster: EnsembleUnderTest;
-  private readonly proxy = new RecordingProxy();
+  /** By the IDs of the connecting server and its target, such as `1 3`. */
+  private readonly proxies = new Map<string, TcpProxy>();
   private readonly diagram = new LiveDiagram();
   private readonly clients = new Map<number, ZooKeeper>();
   private readonly running = new Set<number>();
@@ -49,7 +50,7 @@ export class RealEnsemble implements AsyncDisposable {
    */
   static async plan({ learnerId, observers = [] }: RealEnsembleOptions): Promise<RealEnsemble> {
     const ensemble = new RealEnsemble(await EnsembleUnderTest.plan(SERVER_IDS, observers), learnerId);
-    await ensemble.installProxy();
+    await ensemble.installProxies();
     return ensemble;
   }
 
@@ -117,29 +118,21 @@ export class RealEnsemble implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const client of this.clients.values()) client.close().catch(() => {});
     await this.cluster[Symbol.asyncDispose]();
-    await this.proxy[Symbol.asyncDispose]();
+    for (const proxy of this.proxies.values()) await proxy[Symbol.asyncDispose]();
   }
 
-  /** Routes the traffic between the learner's server and each of the others through the proxy. */
-  private async installProxy(): Promise<void> {
-    const { cluster, learnerId, proxy, diagram } = this;
-    const ports = new Map<string, number>();
+  /** Routes the traffic between the learner's server and each of the others through proxies. */
+  private async installProxies(): Promise<void> {
+    const { cluster, learnerId, proxies, diagram } = this;
     const others = SERVER_IDS.filter((id) => id !== learnerId);
     for (const [from, to] of others.flatMap((id) => [[id, learnerId] as const, [learnerId, id] as const])) {
-      const port = await proxy.addRoute(this.nameOf(from), this.nameOf(to), cluster.member(to).quorumPort);
-      ports.set(`${from} ${to}`, port);
+      const route = { from: this.nameOf(from), to: this.nameOf(to), port: cluster.member(to).quorumPort };
+      const proxy = await recordQuorumPackets(route, (packet) => diagram.message(packet.from, packet.to, packet.text));
+      proxies.set(`${from} ${to}`, proxy);
     }
     cluster.portsFor = (id, other) => {
       const { electionPort, quorumPort } = other;
-      return [{ electionPort, quorumPort: ports.get(`${id} ${other.id}`) ?? quorumPort }];
+      return [{ electionPort, quorumPort: proxies.get(`${id} ${other.id}`)?.port ?? quorumPort }];
     };
-    const transcript = new QuorumTranscript(proxy, RECORDED_PORT);
-    let drawnCount = 0;
-    proxy.onEvent(() => {
-      const { entries } = transcript;
-      for (const { from, to, text } of entries.slice(drawnCount))
-        if (!text.startsWith('PING')) diagram.message(from, to, text);
-      drawnCount = entries.length;
-    });
   }
 }

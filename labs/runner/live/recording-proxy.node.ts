@@ -1,86 +1,73 @@
-/**
- * A TCP proxy between real servers that emits their traffic as simulation events, so that the transcript classes for
- * simulated runs can decode it.
- */
-import type { Buffer } from 'node:buffer';
-import { createServer, type Server, type Socket, connect as tcpConnect } from 'node:net';
-import { freePort } from '#runtime/node/free-port.node.js';
+/** Proxies that decode the traffic of real processes, with the transcript classes for simulated runs. */
+import { type QuorumEntry, QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
+import { isPing, type PacketEntry, Transcript } from '#simulator/cluster/server/transcript.js';
 import type { SimulationEvent, SimulationEventDetails } from '#simulator/world/simulation-event.js';
+import { type Tap, TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
-/** The port that every event reports, whatever the actual port is. */
-export const RECORDED_PORT = 2888;
-const HOST = '127.0.0.1';
+/** The process named `from` connects to the one named `to`, which listens on `port`. */
+interface Route {
+  readonly from: string;
+  readonly to: string;
+  readonly port: number;
+}
+
 /**
- * A server retries a refused connection, but not one that the proxy has accepted. So the proxy retries the upstream
- * connection for as long as that server may take to start.
+ * A server retries a refused connection, but not one that the proxy has accepted. So the proxy retries for as long as the
+ * target may take to start.
  */
-const MAX_CONNECT_ATTEMPTS = 20;
-const RETRY_DELAY_MS = 50;
+const CONNECT_RETRIES = 20;
 
-export class RecordingProxy implements AsyncDisposable {
-  private readonly listeners: ((event: SimulationEvent) => void)[] = [];
-  private readonly servers: Server[] = [];
-  private readonly sockets = new Set<Socket>();
+/** @param onPacket called for each packet except pings, before it is delivered */
+export function recordClientPackets(route: Route, onPacket: (packet: PacketEntry) => void): Promise<TcpProxy> {
+  const traffic = new Traffic(route);
+  new Transcript(traffic, route.port, (packet) => {
+    if (!isPing(packet)) onPacket(packet);
+  });
+  return traffic.openProxy();
+}
+
+/** Like `recordClientPackets`, for a quorum port. */
+export function recordQuorumPackets(route: Route, onPacket: (packet: QuorumEntry) => void): Promise<TcpProxy> {
+  const traffic = new Traffic(route);
+  const transcript = new QuorumTranscript(traffic, route.port);
+  let reportedCount = 0;
+  traffic.onEvent(() => {
+    const { entries } = transcript;
+    for (const packet of entries.slice(reportedCount)) if (!packet.text.startsWith('PING')) onPacket(packet);
+    reportedCount = entries.length;
+  });
+  return traffic.openProxy();
+}
+
+/** Emits the tapped bytes of a route as simulation events. */
+class Traffic {
+  private readonly route: Route;
+  private readonly listeners = new Set<(event: SimulationEvent) => void>();
   private lastConnectionId = 0;
 
+  constructor(route: Route) {
+    this.route = route;
+  }
+
   onEvent(listener: (event: SimulationEvent) => void): () => void {
-    this.listeners.push(listener);
-    return () => this.listeners.splice(this.listeners.indexOf(listener), 1);
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
   }
 
-  /** @returns the proxy port through which `from` reaches `to`, which listens on `port` */
-  async addRoute(from: string, to: string, port: number): Promise<number> {
-    const server = createServer((socket) => this.onConnection(socket, from, to, port));
-    this.servers.push(server);
-    const proxyPort = await freePort();
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject).listen(proxyPort, HOST, resolve);
-    });
-    return proxyPort;
+  openProxy(): Promise<TcpProxy> {
+    return TcpProxy.open(this.route.port, { createTap: () => this.createTap(), connectRetries: CONNECT_RETRIES });
   }
 
-  /** Drops all connections, so data that a listener is being notified of is never delivered. */
-  closeConnections(): void {
-    for (const socket of this.sockets) socket.destroy();
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    const closed = this.servers.map((server) => new Promise((resolve) => server.close(resolve)));
-    this.closeConnections();
-    await Promise.all(closed);
-  }
-
-  private onConnection(inbound: Socket, from: string, to: string, port: number): void {
+  private createTap(): Tap {
+    const { from, to, port } = this.route;
     const connection = ++this.lastConnectionId;
-    this.track(inbound);
-    this.emit({ kind: 'connect', port: RECORDED_PORT, connection, from, to });
-    const connectUpstream = (attempt: number): void => {
-      const outbound = this.track(tcpConnect(port, HOST));
-      outbound.once('connect', () => {
-        this.pipe(inbound, outbound, { connection, from, to });
-        this.pipe(outbound, inbound, { connection, from: to, to: from });
-      });
-      outbound.once('close', (hadError) => {
-        if (hadError && attempt < MAX_CONNECT_ATTEMPTS && !inbound.destroyed)
-          setTimeout(() => connectUpstream(attempt + 1), RETRY_DELAY_MS);
-        else inbound.destroy();
-      });
+    this.emit({ kind: 'connect', port, connection, from, to });
+    return {
+      onData: (direction, bytes) => {
+        const link = direction === 'toTarget' ? { from, to } : { from: to, to: from };
+        this.emit({ kind: 'send', bytes, connection, ...link });
+      },
     };
-    connectUpstream(1);
-  }
-
-  private pipe(source: Socket, destination: Socket, link: { connection: number; from: string; to: string }): void {
-    source.on('data', (bytes: Buffer) => {
-      this.emit({ kind: 'send', bytes, ...link });
-      destination.write(bytes);
-    });
-    source.once('close', () => destination.destroy());
-  }
-
-  private track(socket: Socket): Socket {
-    this.sockets.add(socket);
-    // An error is always followed by a close event, which is all that matters here.
-    return socket.on('error', () => {}).once('close', () => this.sockets.delete(socket));
   }
 
   private emit(event: SimulationEventDetails): void {

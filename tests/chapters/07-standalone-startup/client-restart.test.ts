@@ -18,7 +18,7 @@ import { openNodeClient } from '#tests/peers/node-client.node.js';
 import { apacheHas, peers, systemPython } from '#tests/peers/peers.node.js';
 import { spawnZkCli } from '#tests/peers/zk-cli.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#tests/processes/interactive-process.node.js';
-import { startSwitchableProxy } from '#tests/processes/switchable-proxy.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 /** A server behind a proxy, so that the client port stays the same across a restart. */
 interface ProxiedServer extends AsyncDisposable {
@@ -30,16 +30,17 @@ interface ProxiedServer extends AsyncDisposable {
 
 async function startBehindProxy(launcher: ServerLauncher): Promise<ProxiedServer> {
   const first = await launcher.start();
-  const proxy = await startSwitchableProxy(first.port);
+  const proxy = await TcpProxy.open(first.port);
   const resources: AsyncDisposable[] = [first, proxy];
   return {
     port: proxy.port,
     restart: async (signal) => {
       await first.kill(signal);
-      proxy.disconnect();
+      proxy.acceptAndDrop();
       const second = await launcher.start({ dataDir: first.dataDir });
       resources.unshift(second);
-      proxy.forwardTo(second.port);
+      proxy.targetPort = second.port;
+      proxy.heal();
     },
     [Symbol.asyncDispose]: async () => {
       for (const resource of resources) await resource[Symbol.asyncDispose]();

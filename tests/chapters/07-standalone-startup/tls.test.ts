@@ -18,11 +18,11 @@ import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { connectRaw } from '#tests/clients/raw-connection.node.js';
 import { CertificateAuthority, type KeyAndCert } from '#tests/fixtures/certificates.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { isWindows } from '#tests/harness/platform.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 import { programArguments } from '#tests/processes/zoowalk-process.node.js';
 
 const authority = new CertificateAuthority();

@@ -9,10 +9,10 @@ import { freePort } from '#runtime/node/free-port.node.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { describeServers, describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { type ApacheServer, startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const started: AsyncDisposable[] = [];

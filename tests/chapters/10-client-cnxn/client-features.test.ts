@@ -18,9 +18,9 @@ import { retry } from '#13-curator/retry.js';
 import { formatAddress } from '#runtime/network-error.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import { expireSession } from '#tests/clients/expire-session.node.js';
-import { FaultProxy } from '#tests/faults/fault-proxy.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { describeServers, useSharedServer } from '#tests/harness/describe-servers.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 const ALICE = { auth: [{ scheme: 'digest', auth: 'alice:secret' }] };
 
@@ -142,7 +142,7 @@ describeServers('the client', (server) => {
     const onState = record('state');
     tracingChannel('zoowalk:request').subscribe(handlers);
     subscribe('zoowalk:state', onState);
-    await using proxy = await FaultProxy.open(running.port);
+    await using proxy = await TcpProxy.open(running.port);
     const client = await connect(`127.0.0.1:${proxy.port}`, { renewSession: true, retryDelayMs: 20, log: SILENT_LOG });
     proxy.acceptAndDrop();
     await client.until('suspended');
@@ -166,7 +166,7 @@ describeServers('the client', (server) => {
   test('stays on its TLS port when it follows a configuration that lists plaintext ports, across sessions', async () => {
     await using zoo = await server.start({ properties: { 'zookeeper.skipACL': 'yes' } });
     const authority = new CertificateAuthority();
-    await using link = await FaultProxy.open(zoo.port);
+    await using link = await TcpProxy.open(zoo.port);
     const proxy = createServer(authority.issue('CN=zoo1'), (socket) => {
       pipeline(socket, connectTcp(link.port, '127.0.0.1'), socket, () => {});
     });

@@ -19,7 +19,7 @@ import { describeServers, describeWithPeers, useSharedServer } from '#tests/harn
 import { proves } from '#tests/harness/proves.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { startSwitchableProxy } from '#tests/processes/switchable-proxy.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 const world = realWorld({ log: { info() {}, warn() {}, error() {} } });
 
@@ -496,7 +496,7 @@ describeWithPeers([peers.apacheServer], 'a server restart [apache]', () => {
     const apache = await startApacheServer();
     onTestFinished(() => apache[Symbol.asyncDispose]());
     // Apache 3.8.0 never responds to a client that connects during startup, so the proxy holds the client back.
-    const proxy = await startSwitchableProxy(apache.port);
+    const proxy = await TcpProxy.open(apache.port);
     onTestFinished(() => proxy[Symbol.asyncDispose]());
     const events = new EventRecorder();
     const zk = await open(`127.0.0.1:${proxy.port}`, { watcher: events.watcher });
@@ -511,7 +511,7 @@ describeWithPeers([peers.apacheServer], 'a server restart [apache]', () => {
     await zk.getChildren('/', { watch: onNodeEvent });
 
     await apache.kill();
-    proxy.disconnect();
+    proxy.acceptAndDrop();
     await events.first(2);
     expect(events.seen).toEqual(['SyncConnected', 'Disconnected']);
     const lost = codeOf(zk.getData('/kept'));
@@ -520,7 +520,8 @@ describeWithPeers([peers.apacheServer], 'a server restart [apache]', () => {
     const reconnected = events.next('SyncConnected');
     const restarted = await startApacheServer({ dataDir: apache.dataDir });
     onTestFinished(() => restarted[Symbol.asyncDispose]());
-    proxy.forwardTo(restarted.port);
+    proxy.targetPort = restarted.port;
+    proxy.heal();
     await reconnected;
     expect(zk.sessionId).toBe(sessionId);
     expect((await zk.exists('/kept'))?.ephemeralOwner).toBe(sessionId);

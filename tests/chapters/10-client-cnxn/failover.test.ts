@@ -6,9 +6,10 @@ import { connect, type NodeConnectOptions } from '#10-client-cnxn/api/connect.no
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { ClientFixture } from '#tests/fixtures/client-fixture.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 
 const codeOf = (error: KeeperException): ErrorCode => error.code;
 

@@ -12,10 +12,11 @@ import { encodeNotification } from '#15-fast-leader-election/notification.js';
 import { connectRaw, framed } from '#tests/clients/raw-connection.node.js';
 import { VotingMember } from '#tests/fixtures/voting-member.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import type { ApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { EnsembleUnderTest, eventually } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 
 /** The number of elections that the server has finished in the given state. */
 function elections(server: ApacheServer, as: 'LEADING' | 'FOLLOWING'): number {

@@ -13,10 +13,9 @@ import { decodeNotification, encodeNotification } from '#15-fast-leader-election
 import { freePort } from '#runtime/node/free-port.node.js';
 import { connectRaw, framed, type RawConnection } from '#tests/clients/raw-connection.node.js';
 import { describeReleases, describeServers, type ServerUnderTest } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
-import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const HOST = '127.0.0.1';
@@ -422,18 +421,14 @@ class LookingServer {
 
   /** Connects to the election port of server 2, retrying until it is open, and sends `bytes`. */
   async connect(bytes: Buffer): Promise<RawConnection> {
-    const deadlineMs = performance.now() + HANG_TIMEOUT_MS;
-    for (;;) {
-      try {
-        const connection = await connectRaw(this.addressOf(2).port, HOST);
-        cleanups.push(() => connection.destroy());
-        connection.sendBytes(bytes);
-        return connection;
-      } catch (error) {
-        if (performance.now() > deadlineMs) throw error;
-        await new Promise((resolve) => setTimeout(resolve, 20));
-      }
-    }
+    let connection!: RawConnection;
+    await eventually('the election port is open', async () => {
+      connection = await connectRaw(this.addressOf(2).port, HOST).catch(() => connection);
+      return connection !== undefined;
+    });
+    cleanups.push(() => connection.destroy());
+    connection.sendBytes(bytes);
+    return connection;
   }
 
   /** Connects as a server with a higher ID and waits for the first notification. */

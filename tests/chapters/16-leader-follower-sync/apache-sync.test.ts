@@ -5,9 +5,10 @@ import { expect, test } from 'vitest';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { createRequest } from '#tests/clients/requests.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { readConvergedTree } from '#tests/processes/converged-tree.node.js';
-import { EnsembleUnderTest, eventually, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
 
 interface Case {
   readonly leader: Implementation;

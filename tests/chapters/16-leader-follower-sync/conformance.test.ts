@@ -15,8 +15,9 @@ import { VotingPeer } from '#simulator/cluster/election/voting-peer.js';
 import { encodeInt, encodeRawPacket } from '#tests/fixtures/raw-packets.js';
 import { createNode } from '#tests/fixtures/sample-log.js';
 import { describeReleases, type ServerUnderTest } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
-import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 import { dataFilesOf } from '#tests/processes/server-on-data-dir.node.js';
 
 const EPOCH = 1n;

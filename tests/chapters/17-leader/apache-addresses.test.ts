@@ -5,24 +5,24 @@ import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { peers } from '#tests/peers/peers.node.js';
 import {
   type EnsembleMember,
   EnsembleUnderTest,
-  eventually,
   GENEROUS_LIMITS,
   type Implementation,
   type MemberPorts,
 } from '#tests/processes/ensemble-under-test.node.js';
-import { type SwitchableProxy, startSwitchableProxy } from '#tests/processes/switchable-proxy.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 const MULTI_ADDRESS = { 'multiAddress.enabled': 'true' };
 
 /** One address per member. Its ports are proxied to the member, and refuse connections while the network is down. */
 class SwitchableNetwork implements AsyncDisposable {
   private readonly ports = new Map<number, MemberPorts>();
-  private proxies: SwitchableProxy[] = [];
+  private proxies: TcpProxy[] = [];
   private readonly members: readonly EnsembleMember[];
 
   private constructor(members: readonly EnsembleMember[]) {
@@ -45,8 +45,8 @@ class SwitchableNetwork implements AsyncDisposable {
     for (const { id, quorumPort, electionPort } of this.members) {
       const ports = this.portsOf(id);
       this.proxies.push(
-        await startSwitchableProxy(quorumPort, ports.quorumPort),
-        await startSwitchableProxy(electionPort, ports.electionPort),
+        await TcpProxy.open(quorumPort, { port: ports.quorumPort }),
+        await TcpProxy.open(electionPort, { port: ports.electionPort }),
       );
     }
   }

@@ -6,14 +6,10 @@ import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { peers } from '#tests/peers/peers.node.js';
-import {
-  EnsembleUnderTest,
-  eventually,
-  GENEROUS_LIMITS,
-  type Implementation,
-} from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
 
 const SETTINGS = { ...GENEROUS_LIMITS, localSessionsEnabled: 'true', localSessionsUpgradingEnabled: 'true' };
 

@@ -4,11 +4,12 @@ import { expect, test } from 'vitest';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import { readConvergedTree } from '#tests/processes/converged-tree.node.js';
-import { EnsembleUnderTest, eventually, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
 import { EnsembleLoad } from '#tests/workloads/ensemble-load.node.js';
 
 const SETTINGS = { tickTime: '200', initLimit: '50', syncLimit: '50', maxSessionTimeout: '20000' };

@@ -5,14 +5,14 @@ import { runProgram } from '#tests/processes/child-process.node.js';
 
 const tsx = import.meta.resolve('tsx');
 const library = libraryForPrograms().url;
-const proxyModule = new URL('../../processes/switchable-proxy.node.ts', import.meta.url).href;
+const proxyModule = new URL('../../processes/tcp-proxy.node.ts', import.meta.url).href;
 
 /** Every later `connect` would keep trying for longer than the test may run. */
 const program = (open: string, until: string): string => `
   import { connect, joinGroup, openCache, openDiscovery, startServer } from '${library}';
-  import { startSwitchableProxy } from '${proxyModule}';
+  import { TcpProxy } from '${proxyModule}';
   const server = await startServer({ config: { tickTime: 100 }, quiet: true });
-  const proxy = await startSwitchableProxy(server.port);
+  const proxy = await TcpProxy.open(server.port);
   const options = { sessionTimeoutMs: 2000, connectTimeoutMs: 100_000_000, retryDelayMs: 50 };
   const servers = '127.0.0.1:' + proxy.port;
   const reconnecting = {};

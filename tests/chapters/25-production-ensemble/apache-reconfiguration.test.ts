@@ -7,12 +7,13 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { Reconfiguration } from '#10-client-cnxn/requests/request-arguments.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runZkCliCommand } from '#tests/peers/zk-cli.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import { readConvergedTree } from '#tests/processes/converged-tree.node.js';
-import { EnsembleUnderTest, eventually, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
 import { EnsembleLoad } from '#tests/workloads/ensemble-load.node.js';
 
 const SETTINGS = {

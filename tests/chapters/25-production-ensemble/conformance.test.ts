@@ -8,8 +8,9 @@ import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-dir
 import { ConnectionClosedError, connectRaw } from '#tests/clients/raw-connection.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { describeServers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
-import { EnsembleUnderTest, eventually } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 
 const ADDRESS = '127.0.0.1';
 const REVERSE_NAME = 'localhost';

@@ -5,8 +5,9 @@ import { afterAll, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
-import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 
 const dir = createTempDirectory();
 afterAll(() => removeTempDirectory(dir));

@@ -16,8 +16,9 @@ import { formatProperties } from '#07-standalone-startup/config/properties-write
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { isWindows } from '#tests/harness/platform.node.js';
-import { EnsembleUnderTest, eventually, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const IDS = [1, 2, 3];

@@ -2,9 +2,10 @@
 import { expect, test } from 'vitest';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { readConvergedTree } from '#tests/processes/converged-tree.node.js';
-import { EnsembleUnderTest, eventually } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import { EnsembleLoad } from '#tests/workloads/ensemble-load.node.js';
 
 const SETTINGS = { tickTime: '500', initLimit: '30', syncLimit: '15', maxSessionTimeout: '20000' };

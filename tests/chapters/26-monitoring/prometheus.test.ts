@@ -13,10 +13,10 @@ import { freePort } from '#runtime/node/free-port.node.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { siteText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { peers, prometheusBinary } from '#tests/peers/peers.node.js';
 import { spawnManaged } from '#tests/processes/child-process.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 
 /** The metrics used by ZooKeeper's Grafana dashboard (10465) and by the alerts in its monitoring guide. */
 const REQUIRED_METRICS = `

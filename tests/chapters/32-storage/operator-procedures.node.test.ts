@@ -10,14 +10,10 @@ import { freePort } from '#runtime/node/free-port.node.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { createRequest } from '#tests/clients/requests.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { peers } from '#tests/peers/peers.node.js';
-import {
-  EnsembleUnderTest,
-  eventually,
-  GENEROUS_LIMITS,
-  type Implementation,
-} from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const ALL = [1, 2, 3];

@@ -7,7 +7,7 @@ import { chapterText } from '#tests/harness/chapter-text.node.js';
 import { describeServers, describeWithPeers } from '#tests/harness/describe-servers.js';
 import { EtcdUnderTest } from '#tests/peers/etcd.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { startSwitchableProxy } from '#tests/processes/switchable-proxy.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 const TEXT = chapterText('33-outlook');
 
@@ -23,10 +23,15 @@ test('the Raft logs after each leader change', async () => {
       nodes.names.map((name) => formatLog(nodes.persistedBy(name) as unknown as readonly RaftPersistentRecord[])),
     );
   }
-  const tableRows = ['Event', 'Next event'].flatMap((first) =>
-    TEXT.table(`| ${first} | Log of \`zoo1\` | Log of \`zoo2\` | Log of \`zoo3\` |`),
+  const logs = '| Log of `zoo1` | Log of `zoo2` | Log of `zoo3` |';
+  TEXT.hasTable(
+    `| Event ${logs}`,
+    rows.slice(0, 3).map((cells) => [null, ...cells]),
   );
-  expect(tableRows.map((row) => row.slice(1))).toEqual(rows);
+  TEXT.hasTable(
+    `| Next event ${logs}`,
+    rows.slice(3).map((cells) => [null, ...cells]),
+  );
 });
 
 function formatLog(records: readonly RaftPersistentRecord[]): string {
@@ -37,7 +42,7 @@ function formatLog(records: readonly RaftPersistentRecord[]): string {
 describeServers('a ZooKeeper watch after a disconnect', (server) => {
   test('reports that something changed, but not each change', async () => {
     await using running = await server.start();
-    await using proxy = await startSwitchableProxy(running.port);
+    await using proxy = await TcpProxy.open(running.port);
     const operator = await connect(`127.0.0.1:${running.port}`);
     for (const [path, data] of [
       ['/payout', ''],
@@ -59,12 +64,12 @@ describeServers('a ZooKeeper watch after a disconnect', (server) => {
     };
     await w1.getData('/payout/currency', { watch });
     await w1.getChildren('/payout/workers', { watch });
-    proxy.disconnect();
+    proxy.acceptAndDrop();
     await operator.setData('/payout/currency', 'USD');
     await operator.setData('/payout/currency', 'EUR');
     await operator.create('/payout/workers/w3', '10.0.0.3');
     await operator.delete('/payout/workers/w3');
-    proxy.forwardTo(running.port);
+    proxy.heal();
     await bothEvents;
     expect(TEXT.fenceAfter('ZooKeeper sends `w1`').toSorted()).toEqual(events.toSorted());
     expect(String((await w1.getData('/payout/currency')).data)).toBe('EUR');
@@ -89,7 +94,7 @@ describeWithPeers([peers.etcd, peers.etcdctl], 'an etcd watch after a disconnect
     for (const command of commands) await etcd.ctl(...command);
     await using watching = etcd.spawnCtl(...watch);
     const events = await watching.waitFor(/DELETE\n.+\n\n/);
-    expect(TEXT.fenceAfter('The watch reports every change')).toEqual(events.trimEnd().split('\n'));
+    TEXT.hasFence('The watch reports every change', events.trimEnd().split('\n'));
 
     const [compact = [], ...rest] = commandsAfter('Old versions take up space');
     await etcd.ctl(...compact);

@@ -1,4 +1,5 @@
 /** Tests of SASL authentication by the client and the shell, against Zoowalk and Apache servers. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import { startEnsemble } from '#commands/server/start-ensemble.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
 import { ClientFixture } from '#tests/fixtures/client-fixture.js';
 import { describeServers, useSharedServer } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 import { programArguments } from '#tests/processes/zoowalk-process.node.js';
@@ -30,9 +32,6 @@ const FILE = jaasFile('jaas.conf', 'secret');
 const W1 = { username: 'w1', password: 'secret' };
 const SCHEME = { 'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider' };
 const configOf = (file: string) => ({ ...SCHEME, 'java.security.auth.login.config': file });
-const until = async (condition: () => boolean): Promise<void> => {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve));
-};
 
 describeServers('a client that authenticates with SASL', (server) => {
   const running = useSharedServer(server, { config: SCHEME, properties: { 'java.security.auth.login.config': FILE } });
@@ -111,7 +110,7 @@ describe('SASL authentication', () => {
     await first.close();
     const config = configOf(jaasFile('new.conf', 'another secret'));
     await using _ = await startServer({ quiet: true, dataDir: first.dataDir, port: first.port, config });
-    await until(() => w1.state === 'AuthFailed');
+    await eventually('authentication fails', () => w1.state === 'AuthFailed');
     await expect(w1.getData('/')).rejects.toMatchObject({ code: ErrorCode.AuthFailed });
     expect(warnings.at(-1)).toMatch(/unknown user or wrong password$/);
     expect(warnings.join()).not.toContain('secret');

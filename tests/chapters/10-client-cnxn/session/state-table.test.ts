@@ -12,14 +12,14 @@ import { retry } from '#13-curator/retry.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import { expireSession } from '#tests/clients/expire-session.node.js';
-import { FaultProxy } from '#tests/faults/fault-proxy.node.js';
 import { describeServers, useSharedServer } from '#tests/harness/describe-servers.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 /** A client behind a proxy, with a node of its own on which it has a watch. */
 interface Subject {
   readonly client: ZooKeeper;
   readonly path: string;
-  readonly proxy: FaultProxy;
+  readonly proxy: TcpProxy;
   /** The server's address without the proxy. */
   readonly address: string;
   readonly first: Pick<ZooKeeper, 'sessionId' | 'sessionPassword' | 'sessionTimeoutMs'>;
@@ -226,7 +226,7 @@ describeServers('the table of states', (server) => {
   const running = useSharedServer(server, { config: { forceSync: 'no' } });
 
   test.each(cells)('$name, $state: $expected', async ({ name, state, expected }) => {
-    await using proxy = await FaultProxy.open(running.port);
+    await using proxy = await TcpProxy.open(running.port);
     // The server shortens this timeout, so a client without a session would report another one.
     const options = { sessionTimeoutMs: 600_000, retryDelayMs: 0, log: SILENT_LOG };
     const renewSession = state !== 'Expired for good';

@@ -7,7 +7,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { expireSession } from '#tests/clients/expire-session.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { describeReleases, useSharedServer } from '#tests/harness/describe-servers.js';
-import { startSwitchableProxy } from '#tests/processes/switchable-proxy.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 /** For each kind: how to set it, its type in `removeWatches`, and the events that `write` must produce. */
 const KINDS = {
@@ -138,13 +138,13 @@ describeReleases('watches of different kinds on one path', (server) => {
   test.each(['before a reconnect', 'during a reconnect', 'before an expiry'])(
     'survive if they were set %s',
     async (when) => {
-      await using proxy = await startSwitchableProxy(running.port);
+      await using proxy = await TcpProxy.open(running.port);
       const client = await open(proxy.port);
       const mixes = orders().map((kinds) => new Mix(client, `/reconnect-${when}`, kinds));
       if (when.startsWith('before')) await Promise.all(mixes.map((mix) => mix.set(true)));
-      proxy.disconnect();
+      proxy.acceptAndDrop();
       if (when.endsWith('expiry')) await expireSession(`127.0.0.1:${running.port}`, client);
-      proxy.forwardTo(running.port);
+      proxy.heal();
       await client.until('suspended');
       if (when.startsWith('during')) await Promise.all(mixes.map((mix) => mix.set(true)));
       await client.until('connected');

@@ -7,7 +7,7 @@ import { expireSession } from '#tests/clients/expire-session.node.js';
 import { NODE_PATH, NODE_RECIPES, valueIn } from '#tests/fixtures/node-recipes.js';
 import { describeServers, useSharedServer } from '#tests/harness/describe-servers.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
-import { startSwitchableProxy } from '#tests/processes/switchable-proxy.node.js';
+import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 describeServers('a takeover', (server) => {
   const running = useSharedServer(server);
@@ -21,7 +21,7 @@ describeServers('a takeover', (server) => {
         () => null,
       );
     const start = async (value: string) => {
-      const proxy = await startSwitchableProxy(running.port);
+      const proxy = await TcpProxy.open(running.port);
       let client: ZooKeeper;
       const open = await recipe(async (renewSession) => {
         client = await connect(`127.0.0.1:${proxy.port}`, { renewSession, retryDelayMs: 10 });
@@ -35,10 +35,10 @@ describeServers('a takeover', (server) => {
       });
       /** Expires the session, and lets the client reconnect once the node holds `expected`. */
       const expire = async (expected: string): Promise<void> => {
-        proxy.disconnect();
+        proxy.acceptAndDrop();
         await expireSession(servers, client);
         await expect.poll(read, { timeout: HANG_TIMEOUT_MS }).toBe(expected);
-        proxy.forwardTo(running.port);
+        proxy.heal();
       };
       return { node, expire };
     };

@@ -22,11 +22,11 @@ import { connectRaw } from '#tests/clients/raw-connection.node.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { createNode } from '#tests/clients/requests.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const { world } = new Simulation({ seed: 1 }).machine('server');

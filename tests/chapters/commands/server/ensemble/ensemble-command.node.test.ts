@@ -7,9 +7,9 @@ import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { exitStatusAfter, isWindows } from '#tests/harness/platform.node.js';
 import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
 
 const program = fileURLToPath(new URL('../../../../../dist/zoowalk.js', import.meta.url));
 

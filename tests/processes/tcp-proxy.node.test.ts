@@ -1,15 +1,16 @@
+import type { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { FaultProxy } from '#tests/faults/fault-proxy.node.js';
-import { eventually } from '#tests/processes/ensemble-under-test.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
+import { type Direction, TcpProxy, type TcpProxyOptions } from '#tests/processes/tcp-proxy.node.js';
 
 /** Opens a connection through a new proxy. */
-async function connected(): Promise<{ proxy: FaultProxy; client: Socket; peer: Socket }> {
+async function connected(options?: TcpProxyOptions): Promise<{ proxy: TcpProxy; client: Socket; peer: Socket }> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const proxy = await FaultProxy.open((server.address() as AddressInfo).port);
+  const proxy = await TcpProxy.open((server.address() as AddressInfo).port, options);
   onTestFinished(async () => {
     await proxy[Symbol.asyncDispose]();
     server.close();
@@ -40,4 +41,17 @@ test('accept-and-drop closes open connections, and new ones after they connect',
   await once(late, 'connect');
   expect(await text(late)).toBe('');
   expect(proxy.interferences).toBe(2);
+});
+
+test('a tap sees bytes before they are delivered, and can drop them', async () => {
+  const seen: string[] = [];
+  const onData = (direction: Direction, bytes: Buffer): void => {
+    seen.push(`${direction} ${bytes}`);
+    if (direction === 'fromTarget') proxy.closeConnections();
+  };
+  const { proxy, client, peer } = await connected({ createTap: () => ({ onData }), connectRetries: 1 });
+  client.write('request');
+  peer.once('data', () => peer.write('reply'));
+  expect(await text(client)).toBe('');
+  expect(seen).toEqual(['toTarget request', 'fromTarget reply']);
 });
