@@ -51,7 +51,7 @@ export const testParts: readonly TestPart[] = [
   },
   {
     name: 'labs',
-    description: 'starters, answer patches and imports match the @lab tags',
+    description: 'starters and imports match the @lab tags and the contracts',
     command: 'npm',
     args: ['run', '--silent', 'labs:generate', '--', '--check'],
   },

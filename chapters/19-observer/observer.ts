@@ -9,7 +9,7 @@
  *
  * @apache server.quorum.Observer, server.quorum.ObserverZooKeeperServer
  */
-import type { Random } from '#00-introduction/world.js';
+
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { leaderAddresses, type MasterAddress } from '#18-follower/leader-connector.js';
@@ -19,6 +19,7 @@ import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { type HandshakePacket, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { shuffled } from '#runtime/shuffled.js';
 
 /** With `syncEnabled=false`, the log is fsynced about once a second, in large batches. */
 const LAZY_FSYNC_SETTINGS = { maxBatchSize: 0, flushDelayMs: 1000, maxWriteQueuePollTimeMs: 1000 };
@@ -58,11 +59,6 @@ export function observerMasterAddresses(member: EnsembleMember, leaderId: Server
     addresses.map(({ quorum }) => ({ id, address: { host: quorum.host, port } })),
   );
   return [...shuffled(followerCandidates, random), ...leaderCandidates];
-}
-
-function shuffled<T>(items: readonly T[], random: Random): T[] {
-  const remaining = [...items];
-  return items.map(() => remaining.splice(random.integer(remaining.length), 1)[0] as T);
 }
 
 export class Observer implements LearnerRole {

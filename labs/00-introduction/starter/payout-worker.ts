@@ -2,6 +2,7 @@
  * A worker for the nightly payout job. Several identical workers run so that the job survives a machine failure, but
  * only the leader may make payments. The leader is the worker that created the znode /payout/leader in ZooKeeper.
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';

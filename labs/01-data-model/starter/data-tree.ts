@@ -15,6 +15,7 @@
  *
  * @apache server.DataTree
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Buffer } from 'node:buffer';
 import { DataNode } from '#01-data-model/data-node.js';
 import { NodeStore, type NodeStoreOptions } from '#01-data-model/node-store.js';

@@ -14,6 +14,7 @@
  * Invariants: a watcher is notified once per event, however many of its watches match; a manager's two tables are
  * always consistent with each other.
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { TreeListener } from '#01-data-model/data-tree.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';

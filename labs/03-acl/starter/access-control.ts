@@ -7,6 +7,7 @@
  *
  * @apache server.ZooKeeperServer#checkACL, server.PrepRequestProcessor#fixupACL
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import { Buffer } from 'node:buffer';
 import {
   type AuthProvider,

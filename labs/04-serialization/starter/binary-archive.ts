@@ -8,6 +8,7 @@
  *     vector             int count, then the elements; null is count -1
  *     record             its fields, in order
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import { Buffer } from 'node:buffer';
 import { lowerInt, readLongAt, upperInt } from '#runtime/long-halves.js';
 

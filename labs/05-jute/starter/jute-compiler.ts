@@ -6,6 +6,7 @@
  * A record must be declared before any field that uses it. Schemas therefore have no cycles, and every record has a
  * finite minimum size.
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { PrimitiveType } from '#04-serialization/record-type.js';
 import { archiveMethod, brandOf, elementFunction } from '#05-jute/codegen/typescript-types.js';
 import type { SymbolTable } from '#05-jute/parsing/symbol-table.js';

@@ -6,6 +6,7 @@
  *
  *     { MultiHeader{type, false, err} · record }*  · MultiHeader{-1, true, -1}
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import { Buffer } from 'node:buffer';
 import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { MultiHeader } from '#05-jute/records/proto.js';

@@ -13,6 +13,7 @@
  *
  * @apache server.quorum.QuorumPeer#run
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import { InvariantViolation, invariant } from '#00-introduction/invariant.js';
 import { DiskError, type Timer, type World } from '#00-introduction/world.js';
 import type { Election, Role, Roles } from '#08-cluster-startup/role.js';

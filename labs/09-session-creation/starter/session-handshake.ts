@@ -12,6 +12,7 @@
  *
  * @apache server.ZooKeeperServer#processConnectRequest
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import { Buffer } from 'node:buffer';
 import type { ConnectRequest, ConnectResponse } from '#05-jute/records/proto.js';
 import { SESSION_PASSWORD_BYTES } from '#06-network-protocol/handshake.js';

@@ -18,6 +18,7 @@
  *
  * @apache ClientCnxn.SendThread
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { ReplyHeader } from '#05-jute/records/proto.js';

@@ -9,6 +9,7 @@
  *
  * @apache server.ExpiryQueue
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 export class ExpiryQueue<E> {
   private readonly intervalMs: number;
   /** Keyed by due time. */

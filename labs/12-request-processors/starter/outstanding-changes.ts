@@ -9,6 +9,7 @@
  *
  * @apache server.ZooKeeperServer#outstandingChanges
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { type AdHash, DIGEST_VERSION, nodeDigest } from '#01-data-model/digest/tree-digest.js';
 import { PathMap } from '#01-data-model/path-map.js';

@@ -14,6 +14,7 @@
  *
  * @apache curator.CuratorCacheImpl
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { CacheChange, CachedNode } from '#13-curator/cache/cache-changes.js';
 

@@ -9,6 +9,7 @@
  * Both kinds guarantee quorum intersection: any two quorums share a voter, and in the hierarchical case one with
  * nonzero weight. That follows from "more than half", applied once for majorities and twice for groups.
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 

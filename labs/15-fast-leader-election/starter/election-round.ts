@@ -19,6 +19,7 @@
  *
  * @apache quorum.FastLeaderElection
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';

@@ -23,6 +23,7 @@
  *
  * @apache server.quorum.LearnerHandler#syncFollower, server.quorum.Learner#syncWithLeader
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import { invariant } from '#00-introduction/invariant.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';

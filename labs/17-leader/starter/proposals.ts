@@ -14,6 +14,7 @@
  *
  * @apache server.quorum.Leader#propose, server.quorum.Leader#tryToCommit, server.quorum.Leader#processSync
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';

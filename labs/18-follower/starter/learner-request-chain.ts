@@ -9,6 +9,7 @@
  *
  * @apache server.quorum.FollowerRequestProcessor, server.quorum.CommitProcessor
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Buffer } from 'node:buffer';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';

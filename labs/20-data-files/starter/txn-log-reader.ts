@@ -7,6 +7,7 @@
  * This is stricter than Apache's reader, which treats a missing 'B' or a length of 0 as the end of the log without
  * looking further. It therefore drops acknowledged transactions if such a byte is corrupted in the middle of a file.
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Buffer } from 'node:buffer';
 import { BinaryInputArchive, DEFAULT_MAX_ELEMENT_BYTES } from '#04-serialization/binary-archive.js';
 import { hex, NO_ZXID } from '#06-network-protocol/ids.js';

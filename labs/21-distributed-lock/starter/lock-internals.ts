@@ -11,6 +11,7 @@
  *
  * @apache curator.LockInternals
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';

@@ -9,6 +9,7 @@
  *
  * @apache curator.CachedAtomicLong
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import { Buffer } from 'node:buffer';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';

@@ -9,6 +9,7 @@
  *
  * @apache curator.DownInstancePolicy
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Clock } from '#00-introduction/world.js';
 import type { ServiceInstance } from '#23-load-balancing/registry/service-instance.js';
 import type { Candidate, Strategy } from '#23-load-balancing/strategies.js';

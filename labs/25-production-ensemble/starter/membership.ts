@@ -13,6 +13,7 @@
  *
  * @apache server.quorum.QuorumPeer#setQuorumVerifier, server.quorum.QuorumPeer#setLastSeenQuorumVerifier
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';

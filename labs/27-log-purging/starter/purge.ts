@@ -8,6 +8,7 @@
  *
  * @apache server.PurgeTxnLog, server.DatadirCleanupManager
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Timer, World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { LogFileName, SnapshotFileName } from '#20-data-files/file-names.js';

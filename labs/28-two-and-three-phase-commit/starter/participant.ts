@@ -11,6 +11,7 @@
  * Messages are handled concurrently, with one exception: while a transaction's `promise` is being persisted,
  * `ParticipantHost` delivers no message about that transaction.
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { CommitMessage, Decision, ParticipantEntry } from '#28-two-and-three-phase-commit/commit-messages.js';
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 

@@ -21,6 +21,7 @@
  *
  * @apache server.quorum.Leader#getEpochToPropose, server.quorum.Leader#waitForEpochAck, server.quorum.Learner#registerWithLeader
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';

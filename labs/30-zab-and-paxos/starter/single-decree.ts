@@ -8,6 +8,7 @@
  * Any two majorities overlap. A proposer that hears from a majority therefore learns of any value that may have been
  * chosen, and must propose that value.
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Timer } from '#00-introduction/world.js';
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 import type { AcceptedProposal, PaxosEntry, PaxosMessage } from '#30-zab-and-paxos/paxos-messages.js';

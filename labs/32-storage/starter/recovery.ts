@@ -6,6 +6,7 @@
  *
  * @apache server.persistence.FileTxnSnapLog#restore
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Disk, Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { DigestVerifier } from '#01-data-model/digest/digest-verifier.js';

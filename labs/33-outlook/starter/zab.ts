@@ -4,6 +4,7 @@
  *
  * @apache server.quorum.Leader, server.quorum.LearnerHandler, server.quorum.Follower
  */
+// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import {
   epochZxid,
   type FollowerHost,
@@ -21,6 +22,7 @@ import {
 /**
  * Called when the election has chosen this server. The election can be wrong: another server may lead at the same time,
  * or have a more recent history.
+ *
  * @lab 33.1
  */
 export function createLeader(host: LeaderHost): ZabLeader {
@@ -29,6 +31,7 @@ export function createLeader(host: LeaderHost): ZabLeader {
 
 /**
  * Called when this server has connected to the one that it believes to be the leader. The follower speaks first.
+ *
  * @lab 33.1
  */
 export function createFollower(host: FollowerHost): ZabFollower {

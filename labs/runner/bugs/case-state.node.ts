@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import type { Failure } from '../grading/result.js';
 import { ensureDir, findLab, type Lab, LabError, PROGRESS_DIR, readText, type Workspace } from '../project.node.js';
 import type { Theme } from '../report/theme.js';
-import { readWrongAnswers, type WrongAnswer } from '../verify/known-answers.node.js';
+import { baseAnswer, readWrongAnswers, type WrongAnswer } from '../verify/known-answers.node.js';
 import { displayPath } from '../workspace/learner-file.node.js';
 import type { BugCase } from './bug-case.js';
 import { CASES } from './cases.js';
@@ -62,7 +62,7 @@ export function loadCase({ workspace, labs }: Pick<BugContext, 'workspace' | 'la
   const lab = findLab(labs, bug.lab);
   const answer = readWrongAnswers(workspace, lab).find(({ name }) => name === bug.answer);
   if (answer === undefined) throw new LabError(`Case ${number}: solutions/${lab.folder}/wrong has no "${bug.answer}"`);
-  const reference = withoutLabTags(readText(workspace.referenceFile(lab)));
+  const reference = withoutLabTags(baseAnswer(workspace, lab));
   return { number, bug, lab, answer, wrong: withoutUnusedImports(withoutLabTags(answer.text)), reference };
 }
 

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
+import { withImportRule } from '../grading/import-rule.js';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
@@ -19,16 +20,7 @@ export function diff(lab: Lab, flags: Flags): void {
     printWrapped(`${name} is identical to the starter.`);
     return;
   }
-  const starter = readText(projectWorkspace.starterFile(lab));
-  const options = { context: 2 };
-  const patch = createTwoFilesPatch('the starter', name, starter, readText(path), '', '', options);
-  print(
-    patch
-      .split('\n')
-      .slice(1)
-      .map((line) => colorDiffLine(line, terminalTheme(flags)))
-      .join('\n'),
-  );
+  print(formatDiff(readText(projectWorkspace.starterFile(lab)), name, readText(path), terminalTheme(flags)));
 }
 
 export function reset(lab: Lab): void {
@@ -67,10 +59,9 @@ export async function solution(lab: Lab, flags: Flags & { readonly spoil?: boole
   const dir = projectWorkspace.solutionDir(lab);
   const text = join(dir, 'README.md');
   const theme = terminalTheme(flags);
-  const patch = readText(join(dir, 'answer.patch'))
-    .split('\n')
-    .map((line) => colorDiffLine(line, theme))
-    .join('\n');
+  const { solvedStarter } = await import('../generate/solved-starter.node.js');
+  const reference = withImportRule(solvedStarter(projectWorkspace, lab));
+  const patch = formatDiff(readText(projectWorkspace.starterFile(lab)), 'the reference', reference, theme);
   // Loaded on demand, so that the runner still starts if the Markdown package is missing, and can say so.
   const { renderMarkdown } = await import('../report/markdown.js');
   const explanation = existsSync(text) ? renderMarkdown(readText(text), theme).join('\n') : '';
@@ -84,6 +75,14 @@ function requireLearnerFile(lab: Lab): string {
       `You have not started lab ${Number(lab.number)}. To start it: npm run lab ${Number(lab.number)}`,
     );
   return path;
+}
+
+function formatDiff(starter: string, name: string, text: string, theme: Theme): string {
+  const lines = createTwoFilesPatch('the starter', name, starter, text, '', '', { context: 2 }).split('\n');
+  return lines
+    .slice(1)
+    .map((line) => colorDiffLine(line, theme))
+    .join('\n');
 }
 
 function colorDiffLine(line: string, theme: Theme): string {

@@ -1,12 +1,13 @@
 /**
  * Finds gaps, the functions that a lab leaves to the learner, and generates starters. A gap has the tag `@lab 11.2` in
- * its doc comment, which is its contract. A declaration that only gaps use is tagged `@lab 11.2 helper`.
+ * its doc comment. A declaration that only gaps use is tagged `@lab 11.2 helper`.
  *
  * A starter is the chapter's file with each tagged body replaced by a throw that names the gap, and each helper
- * removed. The rest of the file is preserved byte for byte.
+ * removed. contracts.ts replaces its comments, and the rest of the file is preserved byte for byte.
  */
 import ts from 'typescript';
 import { unwrittenMessage } from '../grading/unwritten.js';
+import { commentsOf, extentOf, parse, splice, symbolOf } from './declarations.js';
 
 export interface Gap {
   /** `11.2`: the lab number, and the gap's one-based position in the file. */
@@ -35,7 +36,7 @@ export class GapError extends Error {
  * @throws {GapError}
  */
 export function findGaps(path: string, text: string): Gap[] {
-  const source = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
+  const source = parse(path, text);
   const gaps: Gap[] = [];
   const tagged = new Map<ts.Node, Gap>();
   const visit = (node: ts.Node): void => {
@@ -62,9 +63,22 @@ export function createStarter(path: string, text: string, isOpen: (id: string) =
   const gaps = outermostGaps(findGaps(path, text).filter(({ id }) => isOpen(id)));
   for (const gap of gaps.sort((a, b) => b.start - a.start)) {
     const body = `{\n${gap.indent}  throw new Error('${unwrittenMessage(gap)}');\n${gap.indent}}`;
-    result = result.slice(0, gap.start) + (gap.role === 'helper' ? '' : body) + result.slice(gap.end);
+    result = splice(result, gap.start, gap.end, gap.role === 'helper' ? '' : body);
   }
   return result;
+}
+
+/** Removes the line comments inside the gaps. They describe the reference, and would be false in another answer. */
+export function withoutGapComments(path: string, text: string): string {
+  const gaps = findGaps(path, text);
+  const comments = commentsOf(parse(path, text)).filter(
+    ({ kind, pos }) =>
+      kind === ts.SyntaxKind.SingleLineCommentTrivia && gaps.some(({ start, end }) => start <= pos && pos < end),
+  );
+  return comments.reduceRight(
+    (result, { pos, end }) => splice(result, result.slice(0, pos).trimEnd().length, end),
+    text,
+  );
 }
 
 /** Leaves out the gaps inside a helper, which mark the later stages of a capstone. */
@@ -102,10 +116,8 @@ function parseGap(source: ts.SourceFile, node: ts.Node, tag: LabTag): Gap {
     indent: /^ */.exec(source.text.slice(source.text.lastIndexOf('\n', node.getStart(source)) + 1))?.[0] ?? '',
   });
   if (match[2] !== undefined) {
-    // Include the doc comment, and the blank line that separates the helper from its neighbor.
-    const start = source.text.lastIndexOf('\n', startWithComment(node)) + 1;
-    const before = /\n\s*\n$/.test(source.text.slice(0, start)) ? source.text.lastIndexOf('\n', start - 2) + 1 : start;
-    return { id, symbol, role: 'helper', ...lines(before, source.text.indexOf('\n', node.end) + 1) };
+    const { start, end } = extentOf(node);
+    return { id, symbol, role: 'helper', ...lines(start, end) };
   }
   const body = taggedFunction(source, node).body as ts.ConciseBody;
   return { id, symbol, role: 'body', ...lines(body.getStart(source), body.end) };
@@ -149,17 +161,6 @@ function checkNumbers(source: ts.SourceFile, gaps: readonly Gap[]): void {
     if (!numbers.has(number)) throw new GapError(`${source.fileName} has no gap ${[...labs][0]}.${number}`);
   }
 }
-
-function symbolOf(node: ts.Node): string {
-  const name = ts.isVariableStatement(node)
-    ? node.declarationList.declarations[0]?.name.getText()
-    : (node as ts.NamedDeclaration).name?.getText();
-  const owner = ts.isClassLike(node.parent) ? node.parent.name?.text : undefined;
-  return [owner, name].filter((part) => part !== undefined).join('.');
-}
-
-const startWithComment = (node: ts.Node): number =>
-  Math.min(node.getStart(), ...ts.getJSDocCommentsAndTags(node).map((comment) => comment.pos));
 
 function errorAt(source: ts.SourceFile, node: ts.Node, message: string): GapError {
   const { line } = source.getLineAndCharacterOfPosition(node.getStart(source));

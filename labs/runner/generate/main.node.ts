@@ -1,13 +1,12 @@
 /**
- * The entry point of `npm run labs:generate`, which derives files from the chapters' `@lab` tags: the starters, the
- * patch from each starter to its answer, the package.json imports that substitute a learner's file, and the table of
- * labs for teachers.
+ * The entry point of `npm run labs:generate`, which derives files from the chapters' `@lab` tags and the labs' contracts: the
+ * starters, the package.json imports that substitute a learner's file, and the table of labs for teachers.
  *
  * `npm run labs:generate -- --check` writes nothing, and fails if any of them is out of date.
  */
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createTwoFilesPatch } from 'diff';
+import { withImportRule } from '../grading/import-rule.js';
 import {
   ensureDir,
   type Lab,
@@ -20,6 +19,7 @@ import {
 } from '../project.node.js';
 import { createStarter, findGaps, GapError } from './gaps.js';
 import { withLabTable } from './lab-table.js';
+import { solvedStarter } from './solved-starter.node.js';
 
 const isCheck = process.argv.includes('--check');
 
@@ -30,7 +30,9 @@ try {
   );
   const names = stale.map(([path]) => path.slice(projectRoot.length + 1).replaceAll('\\', '/'));
   if (isCheck && names.length > 0) {
-    throw new LabError(`Out of date with the @lab tags: ${names.join(', ')}. Run: npm run labs:generate`);
+    throw new LabError(
+      `Out of date with the @lab tags or the contracts: ${names.join(', ')}. Run: npm run labs:generate`,
+    );
   }
   for (const [path, text] of stale) {
     ensureDir(dirname(path));
@@ -49,10 +51,8 @@ function generatedFiles(labs: readonly Lab[], workspace: Workspace): Map<string,
   const files = new Map<string, string>();
   for (const lab of labs) {
     checkGaps(lab, workspace);
-    const reference = readText(workspace.referenceFile(lab));
-    const starter = createStarter(workspace.referenceFile(lab), reference);
-    files.set(workspace.starterFile(lab), starter);
-    files.set(join(workspace.solutionDir(lab), 'answer.patch'), createAnswerPatch(lab, starter, reference));
+    const starter = createStarter(workspace.referenceFile(lab), solvedStarter(workspace, lab));
+    files.set(workspace.starterFile(lab), withImportRule(starter));
   }
   checkNoOtherTags(labs, workspace);
   files.set(workspace.path('package.json'), renderPackageJson(labs, workspace));
@@ -60,13 +60,6 @@ function generatedFiles(labs: readonly Lab[], workspace: Workspace): Map<string,
   const tableRows = labs.map((lab) => ({ ...lab, reference: readText(workspace.referenceFile(lab)) }));
   files.set(page, withLabTable(readText(page), tableRows));
   return files;
-}
-
-/** The patch from the starter to the reference, with paths that let `git apply` patch the learner's file. */
-function createAnswerPatch({ folder, manifest }: Lab, starter: string, reference: string): string {
-  const path = `labs/${folder}/${manifest.file}`;
-  const patch = createTwoFilesPatch(`a/${path}`, `b/${path}`, starter, reference, undefined, undefined, { context: 3 });
-  return patch.replace(/^=+\n/, '').replaceAll('\t\n', '\n');
 }
 
 /** Verifies that the manifest and the tags list the same gaps. */

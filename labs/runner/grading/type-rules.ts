@@ -3,6 +3,7 @@
  * the compiler and the files, because one reads them from disk and the other downloads them.
  */
 import type TS from 'typescript';
+import { LAB_LIBRARY, mayImport } from './import-rule.js';
 import type { BlockingError } from './result.js';
 
 /** Paths are absolute. */
@@ -47,8 +48,6 @@ export interface Span {
 }
 
 const DOES_NOT_COMPILE = 'Your file does not compile';
-const CHAPTER_SPECIFIER =
-  /^#(?:\d\d-[\w-]+|runtime|security|simulator|commands)\/(?:[\w-]+\/)*(?!.*\.node\.js$)[\w.-]+\.js$/;
 
 /** The files that can count as importers, relative to the project's directory. Tests do not. */
 export const PROJECT_SOURCES = '{chapters,simulator,tests}/**/!(*.test|*.d).ts';
@@ -104,19 +103,18 @@ export class TypeRules {
     return missing.length === 0 ? null : missingExports(missing);
   }
 
-  /**
-   * A learner's file may import what any chapter file may: other chapters by their specifiers, and the packages that the
-   * reference uses. Anything else could bypass the task.
-   */
+  /** Applies import-rule.ts. The starter has the reference's imports. */
   checkImports(files: Pick<CheckedFiles, 'root' | 'learnerFile' | 'text' | 'reference'>): TypeViolation | null {
     const { root, learnerFile, text, reference } = files;
-    const allowed = new Set([...this.importsOf(reference).keys(), 'node:buffer']);
-    const rejected = [...this.importsOf(text)].filter(([name]) => !allowed.has(name) && !CHAPTER_SPECIFIER.test(name));
+    const starterImports = [...this.importsOf(reference).keys()];
+    const rejected = [...this.importsOf(text)].filter(([name]) => !mayImport(text, name, starterImports));
     if (rejected.length === 0) return null;
     const problems = rejected.map(([name, start]): TypeProblem => {
       const advice = name.includes('chapters/')
         ? 'That is the reference solution. To pass the lab, write the code yourself.'
-        : 'Import only chapter modules, by specifier, such as #00-introduction/world.js.';
+        : ['Import only what the starter imports, or one of these:', ...LAB_LIBRARY.map((each) => `  ${each}`)].join(
+            '\n',
+          );
       const span = spanOf(root, { fileName: learnerFile, text }, start, `'${name}'`.length);
       return { message: `It imports '${name}'.\n${advice}`, span };
     });

@@ -12,7 +12,7 @@ export const ADAPTERS: ReadonlyMap<string, string> = new Map([
 
 /** Relative to the project root. */
 export const sourcePathOf = (module: string): string =>
-  ADAPTERS.get(module) ?? (module.startsWith('simulator/') ? `${module}.ts` : `chapters/${module}.ts`);
+  ADAPTERS.get(module) ?? (/^(simulator|tests)\//.test(module) ? `${module}.ts` : `chapters/${module}.ts`);
 
 export const importedModules = (text: string): string[] =>
   Array.from(text.matchAll(/['"]#([\w./-]+)\.js['"]/g), ([, module]) => module as string);

@@ -9,15 +9,17 @@
  *     Message: it is still open
  *     Violates: no-early-expiration       (only if that check reports a safety violation)
  *
- *     --- a/chapters/11-session-buckets/expiry-queue.ts
+ *     @@ in ExpiryQueue.update
  *     …
  *
- * A patch shows only the mistake, and fails to apply when the reference changes under it.
+ * A patch shows only the mistake. answer-patch.ts has its format.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, extname, join } from 'node:path';
-import { applyPatch } from 'diff';
+import { withoutGapComments } from '../generate/gaps.js';
+import { solvedStarter } from '../generate/solved-starter.node.js';
 import { type Lab, LabError, readText, type Workspace } from '../project.node.js';
+import { applyAnswerPatch, PatchError } from './answer-patch.js';
 
 export interface Answer {
   /** `touch-only-later`. */
@@ -38,6 +40,10 @@ export interface WrongAnswer extends Answer {
   /** The safety invariant that this check sees violated; null if its failure does not cap the grade. */
   readonly violates: string | null;
 }
+
+/** The right answer to which the patches apply. */
+export const baseAnswer = (workspace: Workspace, lab: Lab): string =>
+  withoutGapComments(workspace.referenceFile(lab), solvedStarter(workspace, lab));
 
 /** @throws {LabError} if an answer cannot be read or its patch does not apply */
 export function readRightAnswers(workspace: Workspace, lab: Lab): Answer[] {
@@ -69,10 +75,11 @@ function readAnswers(workspace: Workspace, lab: Lab, kind: 'right' | 'wrong'): A
   const dir = join(workspace.solutionDir(lab), kind);
   if (!existsSync(dir)) return [];
   const names = readdirSync(dir).filter((name) => ['.ts', '.patch'].includes(extname(name)));
-  return names.sort().map((name) => readAnswer(workspace, lab, join(dir, name)));
+  const base = baseAnswer(workspace, lab);
+  return names.sort().map((name) => readAnswer(lab, base, join(dir, name)));
 }
 
-function readAnswer(workspace: Workspace, lab: Lab, path: string): Answer {
+function readAnswer(lab: Lab, base: string, path: string): Answer {
   const text = readText(path);
   const extension = extname(path);
   const name = basename(path, extension);
@@ -80,13 +87,10 @@ function readAnswer(workspace: Workspace, lab: Lab, path: string): Answer {
     const description = /^\/\*\*?([\s\S]*?)\*\//.exec(text)?.[1] ?? '';
     return { name, text, description: description.replace(/^ *\* ?/gm, '').trim() };
   }
-  const start = text.search(/^--- /m);
-  const patched = start < 0 ? false : applyPatch(readText(workspace.referenceFile(lab)), text.slice(start));
-  if (patched === false) {
-    throw new LabError(
-      `${path} no longer applies to chapters/${lab.folder}/${lab.manifest.file}. Redo the change in a copy of that file, ` +
-        'and run: diff -u REFERENCE COPY',
-    );
+  try {
+    return { name, text: applyAnswerPatch(base, text), description: text.split(/^@@ /m, 1).join().trim() };
+  } catch (error) {
+    if (!(error instanceof PatchError)) throw error;
+    throw new LabError(`${path} does not apply to chapters/${lab.folder}/${lab.manifest.file}: ${error.message}`);
   }
-  return { name, text: patched, description: text.slice(0, start).trim() };
 }

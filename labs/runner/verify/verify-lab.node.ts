@@ -4,8 +4,9 @@
  */
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
-import { applyPatch } from 'diff';
 import { createStarter } from '../generate/gaps.js';
+import { linesToWrite } from '../generate/lab-table.js';
+import { solvedStarter } from '../generate/solved-starter.node.js';
 import { grade } from '../grading/grade.node.js';
 import type { BlockingError } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
@@ -38,7 +39,7 @@ export interface VerifySettings {
 }
 
 const STARTER = 'starter';
-const REFERENCE_ANSWER = 'answer.patch';
+const REFERENCE_ANSWER = 'reference';
 
 /** @param workspace a copy of the project, whose learner file is overwritten */
 export async function verifyLab(
@@ -129,17 +130,16 @@ async function releasedCases(lab: Lab, whenRight: Expectation): Promise<VerifyCa
 
 function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
   const path = projectWorkspace.referenceFile(lab);
-  const reference = readText(path);
+  const reference = solvedStarter(projectWorkspace, lab);
   const starter = readText(projectWorkspace.starterFile(lab));
   const ids = lab.manifest.gaps.map(({ id }) => id);
-  const answer = applyPatch(starter, readText(`${projectWorkspace.solutionDir(lab)}/answer.patch`));
   return [
     { name: STARTER, text: starter, expectation: { kind: 'starter' } },
     ...ids.slice(0, -1).map((upTo, index): VerifyCase => {
       const text = createStarter(path, reference, (id) => ids.indexOf(id) > index);
       return { name: `gaps up to ${upTo}`, text, expectation: { kind: 'on the way', upTo } };
     }),
-    { name: REFERENCE_ANSWER, text: answer === false ? '' : answer, expectation: { kind: 'reference' } },
+    { name: REFERENCE_ANSWER, text: reference, expectation: { kind: 'reference' } },
     ...readRightAnswers(projectWorkspace, lab).map(
       ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: whenRight }),
     ),
@@ -165,9 +165,8 @@ function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
   const covered = new Set(wrong.map(({ gap }) => gap));
   const uncovered = lab.manifest.gaps.filter(({ id }) => !covered.has(id)).map(({ id }) => id);
   const subtle = wrong.filter(({ caughtBy }) => !caughtBy.startsWith('u')).length;
-  const linesToWrite = readText(`${projectWorkspace.solutionDir(lab)}/answer.patch`)
-    .split('\n')
-    .filter((line) => /^\+(?!\+\+)/.test(line)).length;
+  const path = projectWorkspace.referenceFile(lab);
+  const lines = linesToWrite(path, readText(path));
   const [minLines, maxLines] = lineRangeOf(lab);
   const underHinted = lab.manifest.gaps.filter(({ hints }) => hints.length < MIN_HINTS).map(({ id }) => id);
   return [
@@ -185,7 +184,7 @@ function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
     },
     {
       name: `${minLines} to ${maxLines} lines to write`,
-      problem: linesToWrite >= minLines && linesToWrite <= maxLines ? null : `found ${linesToWrite}`,
+      problem: lines >= minLines && lines <= maxLines ? null : `found ${lines}`,
     },
     {
       name: '3 to 6 gaps',

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { withImportRule } from '../grading/import-rule.js';
 import { type Lab, readText, Workspace } from '../project.node.js';
 import { ensureLearnerFile, hasNewStarter, isStarter, reset, update } from './learner-file.node.js';
 import { isCurrentFilePassing, saveProgress } from './progress.node.js';
@@ -125,4 +126,14 @@ test('a stored pass of a file with CRLF and a byte order mark still counts', () 
   write('\uFEFFmine\r\n');
   saveProgress(workspace, lab, { passedFile: '9d168130670a8c3fda470b6a05099a85876aca24d6d7c6d3f89a58e6cfebd36b' });
   expect(isCurrentFilePassing(workspace, lab)).toBe(true);
+});
+
+test('an update does not restrict the imports of a file from an earlier starter', () => {
+  const earlier = `/** Header */\n${STARTER}`;
+  setStarter(earlier);
+  ensureLearnerFile(workspace, lab);
+  write(earlier.replace('seven', 'mine'));
+  setStarter(withImportRule(earlier.replace('three', 'new')));
+  update(workspace, lab);
+  expect(readLearnerFile()).toBe(earlier.replace('seven', 'mine').replace('three', 'new'));
 });

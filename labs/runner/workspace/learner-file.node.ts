@@ -1,7 +1,9 @@
 /** Creates and resets the learner's file, and merges starter updates into it. */
+
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, relative } from 'node:path';
 import { diff3Merge } from 'node-diff3';
+import { hasImportRule, withoutImportRule } from '../grading/import-rule.js';
 import { detectEncoding, type Lab, LabError, readText, readWithLineEndings, type Workspace } from '../project.node.js';
 import { readMergeBase, saveMergeBase } from './progress.node.js';
 
@@ -63,7 +65,9 @@ export function update(workspace: Workspace, lab: Lab): UpdateResult {
   const path = workspace.learnerFile(lab);
   const learnerSource = readWithLineEndings(path);
   let conflicts = 0;
-  const merged = diff3Merge(splitLines(learnerSource), splitLines(base), splitLines(starter)).flatMap((part) => {
+  // An update must not forbid the imports that the file already has.
+  const forFile = (text: string): string[] => splitLines(hasImportRule(learnerSource) ? text : withoutImportRule(text));
+  const merged = diff3Merge(splitLines(learnerSource), forFile(base), forFile(starter)).flatMap((part) => {
     if (part.ok) return part.ok;
     if (part.conflict === undefined) return [];
     conflicts++;

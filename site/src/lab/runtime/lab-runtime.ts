@@ -100,9 +100,7 @@ export class LabRuntime {
       const module = moduleOf(specifier);
       const path = module && sourcePathOf(module).replace(/\.ts$/, '.js');
       if (path !== null && this.loader.has(path)) return this.loader.require(path);
-      throw new Error(
-        `cannot import '${specifier}'. Import only chapter modules, by specifier, such as #00-introduction/world.js.`,
-      );
+      throw new Error(`cannot import '${specifier}'. Import only what the starter imports, or the lab library.`);
     });
   }
 }
