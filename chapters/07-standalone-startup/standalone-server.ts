@@ -13,12 +13,12 @@ import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/s
 import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { auditServerEvent } from '#12-request-processors/audit/audit-log.js';
 import { BlockingFlush } from '#12-request-processors/flush/blocking-flush.js';
+import { TunedSyncProcessor } from '#12-request-processors/flush/tuned-sync-processor.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import { PrimaryChain } from '#12-request-processors/primary-chain.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { ChainOwner } from '#12-request-processors/request-chain.js';
-import { SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import type { Database } from '#32-storage/database.js';
 import { readBackup } from '#32-storage/restore/read-backup.js';
@@ -47,7 +47,7 @@ export class StandaloneServer {
   private database: Database | null = null;
   private zkServer: ZooKeeperServer | null = null;
   /** The request processor that writes the transaction log. */
-  private syncProcessor: SyncRequestProcessor<Request> | null = null;
+  private syncProcessor: TunedSyncProcessor<Request> | null = null;
   /** Settles when the restore in progress, if any, has finished. */
   private pendingRestore: Promise<void> = Promise.resolve();
   private stopping: Promise<void> | null = null;
@@ -181,7 +181,7 @@ export class StandaloneServer {
       onFailure: (error: unknown) => owner.fail(error),
     };
     const next = (final: RequestProcessor): RequestProcessor => {
-      this.syncProcessor = new SyncRequestProcessor(dependencies, this.config, database, final);
+      this.syncProcessor = new TunedSyncProcessor(dependencies, this.config, database, final);
       return this.syncProcessor;
     };
     return new PrimaryChain({

@@ -6,7 +6,7 @@ import type { PeerConfiguration } from '#08-cluster-startup/config/configuration
 import { quorumHandshakeTimeoutMs } from '#08-cluster-startup/config/peer-config.js';
 import type { Election } from '#08-cluster-startup/role.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
-import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
+import { ExtendedElection } from '#15-fast-leader-election/extensions/extended-election.js';
 import type { ElectingPeer } from '#15-fast-leader-election/peer/electing-peer.js';
 import { QuorumCnxManager, type QuorumCnxOptions } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
@@ -21,7 +21,7 @@ export interface FastElectingPeer extends ElectingPeer {
 export function createFastLeaderElection(peer: FastElectingPeer): Election {
   const { world, configuration } = peer;
   const { minNotificationIntervalMs, maxNotificationIntervalMs } = configuration.peer;
-  const election = new FastLeaderElection(
+  const election = new ExtendedElection(
     world,
     peer,
     (owner) => new QuorumCnxManager(world, connectionOptions(peer), owner),

@@ -31,7 +31,7 @@ import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import { type ElectingPeer, UNKNOWN_ZXID } from '#15-fast-leader-election/peer/electing-peer.js';
-import { Leader } from '#17-leader/leader.js';
+import { ExtendedLeader } from '#17-leader/extensions/extended-leader.js';
 import { createFollowerBehavior } from '#18-follower/follower.js';
 import { Learner } from '#18-follower/learner.js';
 import { observerBehavior } from '#19-observer/observer.js';
@@ -378,7 +378,7 @@ export class QuorumPeer implements ElectingPeer {
 
 /** Followers and observers are both *learners*. A follower can relay commits to observers, as an `ObserverMaster`. */
 export const createServerRoles = (peer: Pick<QuorumPeer, 'member'>): Roles => ({
-  leading: () => new Leader(peer.member),
+  leading: () => new ExtendedLeader(peer.member),
   following: (vote) => {
     const { member } = peer;
     const isMaster = member.quorumSettings.observerMasterPort > 0;

@@ -2,13 +2,10 @@ import { beforeEach, describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { BlockingFlush } from '#12-request-processors/flush/blocking-flush.js';
+import { type BatchSettings, TunedSyncProcessor } from '#12-request-processors/flush/tuned-sync-processor.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
 import type { Request } from '#12-request-processors/request.js';
-import {
-  type BatchSettings,
-  type DurableLog,
-  SyncRequestProcessor,
-} from '#12-request-processors/sync-request-processor.js';
+import type { DurableLog } from '#12-request-processors/sync-request-processor.js';
 import { ManualClock, newRequest, newState } from '#tests/fixtures/processor-fixtures.js';
 import { proves } from '#tests/harness/proves.js';
 
@@ -54,7 +51,7 @@ const NO_LIMITS = { maxBatchSize: 0, flushDelayMs: 0, maxWriteQueuePollTimeMs: 0
 
 let clock: ManualClock;
 let log: TestLog;
-let processor: SyncRequestProcessor<Request>;
+let processor: TunedSyncProcessor<Request>;
 /** The zxids passed to the next processor, with `batch` marking the end of each batch. */
 let forwarded: (number | 'batch')[];
 let failures: unknown[];
@@ -91,7 +88,7 @@ function start(settings: BatchSettings): void {
       onForwarded(request);
     },
   };
-  processor = new SyncRequestProcessor(dependencies, settings, log, next);
+  processor = new TunedSyncProcessor(dependencies, settings, log, next);
 }
 
 const [session] = newState().openSessions;

@@ -5,14 +5,14 @@
  *
  * Invariant: requests are passed on in zxid order, and only after their transactions are durable.
  *
+ * A server runs the subclass `TunedSyncProcessor`, which may postpone a flush or block on it.
+ *
  * @apache server.SyncRequestProcessor
  */
 import type { Clock } from '#00-introduction/world.js';
-import type { BlockingFlush } from '#12-request-processors/flush/blocking-flush.js';
-import { FlushDelay, type FlushDelaySettings } from '#12-request-processors/flush/flush-delay.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 
-export interface BatchSettings extends FlushDelaySettings {
+export interface BatchLimit {
   /** The maximum number of transactions per batch, or 0 for no limit. */
   readonly maxBatchSize: number;
 }
@@ -27,8 +27,6 @@ export interface SyncDependencies<R> {
   readonly clock: Clock;
   /** Adds the request's transaction to the log's buffer. An ensemble member omits it, and appends before `process`. */
   append?(request: R): void;
-  /** Lets a standalone server with no other work fsync on the event loop, which is faster than on another thread. */
-  readonly blockingFlush?: BlockingFlush<R>;
   /** Called after a batch has been passed to the next processor. */
   onBatchDone(): void;
   /** Called if writing the log or the next processor fails. No further requests are passed on. */
@@ -37,31 +35,27 @@ export interface SyncDependencies<R> {
 
 export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   private readonly dependencies: SyncDependencies<R>;
-  private readonly settings: BatchSettings;
+  protected readonly settings: BatchLimit;
   private readonly log: DurableLog;
   private readonly next: RequestProcessor<R>;
-  /** Postpones a flush to collect a larger batch, and then retries it. Null unless a delay is configured. */
-  private readonly delay: FlushDelay | null;
 
-  private queued: R[] = [];
-  private isScheduled = false;
+  protected queued: R[] = [];
+  protected isScheduled = false;
   /** When the flush that is in flight began; null when there is none. */
   private flushStartMs: number | null = null;
-  private isStopped = false;
+  protected isStopped = false;
 
-  constructor(dependencies: SyncDependencies<R>, settings: BatchSettings, log: DurableLog, next: RequestProcessor<R>) {
+  constructor(dependencies: SyncDependencies<R>, settings: BatchLimit, log: DurableLog, next: RequestProcessor<R>) {
     this.dependencies = dependencies;
     this.settings = settings;
     this.log = log;
     this.next = next;
-    this.delay = settings.flushDelayMs > 0 ? new FlushDelay(dependencies.clock, settings, () => this.flush()) : null;
   }
 
   process(request: R): void {
     if (this.isStopped) return;
     this.queued.push(request);
     this.scheduleFlush();
-    this.delay?.onQueued(this.isBatchFull());
   }
 
   /** How long the flush that is in flight has taken so far, or 0. */
@@ -72,22 +66,18 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   /** Stops passing on requests and starting fsyncs. */
   stop(): void {
     this.isStopped = true;
-    this.delay?.cancel();
   }
 
   /** Waits until the end of the event loop turn, so that writes from other connections can share the fsync. */
-  private scheduleFlush(): void {
+  protected scheduleFlush(): void {
     if (this.isScheduled || this.flushStartMs !== null) return;
     this.isScheduled = true;
     this.dependencies.clock.atEndOfTurn(() => this.flush());
   }
 
-  private flush(): void {
-    if (this.isStopped || this.delay?.postpone(this.isBatchFull())) return;
+  protected flush(): void {
     this.isScheduled = false;
-    const { blockingFlush } = this.dependencies;
-    if (blockingFlush?.accepts(this.queued)) this.flushBlocking(blockingFlush);
-    else this.flushAsync();
+    if (!this.isStopped) this.flushAsync();
   }
 
   private flushAsync(): void {
@@ -99,40 +89,20 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     );
   }
 
-  private onFlushed(batch: readonly R[]): void {
+  protected onFlushed(batch: readonly R[]): void {
     this.flushStartMs = null;
     if (this.isStopped) return;
-    this.delay?.onFlushed();
-    // Start the next fsync first, so that it overlaps with answering this batch.
-    if (this.queued.length > 0 && this.canOverlap()) this.flushAsync();
+    this.startNextFlush();
     this.forwardBatch(batch);
-    if (this.queued.length > 0) this.scheduleFlush();
   }
 
-  /** A flush that is postponed or blocks cannot run while a batch is being answered. */
-  private canOverlap(): boolean {
-    return !this.delay?.wouldPostpone(this.isBatchFull()) && !this.dependencies.blockingFlush?.accepts(this.queued);
-  }
-
-  private flushBlocking(blockingFlush: BlockingFlush<R>): void {
-    const batch = this.appendNextBatch();
-    try {
-      blockingFlush.commitNow();
-    } catch (error) {
-      this.fail(error);
-      return;
-    }
-    this.delay?.onFlushed();
-    this.forwardBatch(batch);
-    if (this.queued.length > 0) this.scheduleFlush();
-  }
-
-  private isBatchFull(): boolean {
-    return this.settings.maxBatchSize > 0 && this.queued.length >= this.settings.maxBatchSize;
+  /** Starts the next fsync before a batch is answered, so that the two overlap. */
+  protected startNextFlush(): void {
+    if (this.queued.length > 0) this.flushAsync();
   }
 
   /** Dequeues up to `maxBatchSize` requests and appends them to the log. */
-  private appendNextBatch(): R[] {
+  protected appendNextBatch(): R[] {
     const { maxBatchSize } = this.settings;
     const fitsInBatch = maxBatchSize === 0 || this.queued.length <= maxBatchSize;
     const batch = fitsInBatch ? this.queued : this.queued.slice(0, maxBatchSize);
@@ -141,7 +111,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     return batch;
   }
 
-  private forwardBatch(batch: readonly R[]): void {
+  protected forwardBatch(batch: readonly R[]): void {
     try {
       for (const request of batch) this.next.process(request);
       this.dependencies.onBatchDone();
@@ -150,7 +120,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     }
   }
 
-  private fail(error: unknown): void {
+  protected fail(error: unknown): void {
     if (this.isStopped) return;
     this.stop();
     this.dependencies.onFailure(error);

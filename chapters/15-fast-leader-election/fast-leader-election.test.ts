@@ -7,7 +7,8 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
-import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
+import { ExtendedElection } from '#15-fast-leader-election/extensions/extended-election.js';
+import type { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 import { decodeNotification, encodeNotification } from '#15-fast-leader-election/notification.js';
 import type { ElectingPeer } from '#15-fast-leader-election/peer/electing-peer.js';
 import type { ElectionConnections } from '#15-fast-leader-election/quorum-cnx-manager.js';
@@ -64,7 +65,7 @@ class Fixture implements ElectingPeer, ElectionConnections {
     this.membership = { committed: options.verifier ?? ensemble(3), proposed: options.lastSeenVerifier ?? null };
     this.lastZxid = options.lastZxid ?? zxid(0x1_0000_000an);
     const { world } = this.simulation.machine('me');
-    this.election = new FastLeaderElection(world, this, () => this, { lastRound: options.lastRound ?? 0n });
+    this.election = new ExtendedElection(world, this, () => this, { lastRound: options.lastRound ?? 0n });
   }
 
   // ElectingPeer

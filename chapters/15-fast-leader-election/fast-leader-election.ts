@@ -8,6 +8,8 @@
  * Invariants: only one election runs at a time; when it ends, the server enters its new state before any other server
  * is told.
  *
+ * A server runs the subclass `ExtendedElection`, which adds special cases such as a changing membership or a lost disk.
+ *
  * @apache quorum.FastLeaderElection
  */
 import type { Buffer } from 'node:buffer';
@@ -22,7 +24,6 @@ import {
   NOTIFICATION_VERSION,
   shouldReply,
 } from '#15-fast-leader-election/election-round.js';
-import { ElectionExtensions } from '#15-fast-leader-election/extensions/election-extensions.js';
 import {
   decodeNotification,
   encodeNotification,
@@ -39,7 +40,7 @@ import type { ElectionConnections, QuorumCnxPeer } from '#15-fast-leader-electio
 import { ElectionReporter } from '#15-fast-leader-election/reporting/election-reporter.js';
 
 /** The state of one call to `lookForLeader`. */
-interface ElectionAttempt {
+export interface ElectionAttempt {
   round: ElectionRound;
   readonly resolve: (vote: Vote | null) => void;
   /** Ends the finalize wait or the notification timeout. */
@@ -49,7 +50,7 @@ interface ElectionAttempt {
 }
 
 export class FastLeaderElection implements QuorumCnxPeer {
-  private readonly world: Pick<World, 'clock' | 'log'>;
+  protected readonly world: Pick<World, 'clock' | 'log'>;
   /** This server. */
   readonly peer: ElectingPeer;
   readonly options: Required<FastLeaderElectionOptions>;
@@ -59,29 +60,11 @@ export class FastLeaderElection implements QuorumCnxPeer {
   readonly connections: ElectionConnections;
   /** Tells the log and the simulator what happens. It decides nothing. */
   private readonly reporter: ElectionReporter;
-  /**
-   * The special cases. Outside them, each call has no effect, and `start`, `stop` and `onElected` only keep their state.
-   * None relaxes Zab: the winner still needs a quorum in discovery, which checks its history again.
-   * Apache's election also handles a lost disk, the oracle and `onReply`. The other cases are Zoowalk's own.
-   *
-   *     admit                 ignores a looking vote if it names no candidate, or if either server has lost its disk and
-   *                           has not synchronized with a leader since
-   *     voteToBroadcast       has a deposed leader vote in round 0, which never counts, until it hears a looking voter,
-   *                           so that a server that can send but not receive is not elected again
-   *     resendIfMissed        repeats this server's vote to a server that received it before it was looking
-   *     canSkipFinalizeWait   is true if the last leader has crashed, and all other voters agree
-   *     onReply               lets a new leader give up early if a server that elected it is looking again
-   *     tryNewRound           lets a server that is being added to the ensemble run for leader
-   *     proposedConfigFor     tells such a server and the voters about the change that adds it, in case they missed it
-   *     acceptLeader          joins a leader that the oracle chose, or whose quorum lacks only the servers of a
-   *                           membership change that this server logged but that was never committed
-   */
-  private readonly extensions: ElectionExtensions<ElectionAttempt>;
   /** The number of the round in which the last election ended. */
   private lastRound: bigint;
   /** Null unless this server is looking. */
-  private attempt: ElectionAttempt | null = null;
-  private isShutDown = false;
+  protected attempt: ElectionAttempt | null = null;
+  protected isShutDown = false;
 
   /** @param connect creates the connections, which must deliver their messages to its argument */
   constructor(
@@ -96,7 +79,6 @@ export class FastLeaderElection implements QuorumCnxPeer {
     this.electorate = new Electorate(peer.id, peer.membership);
     this.connections = connect(this);
     this.reporter = new ElectionReporter(world.log, peer.id, this.options.onEvent);
-    this.extensions = new ElectionExtensions(world.clock, this);
     this.lastRound = this.options.lastRound;
   }
 
@@ -139,27 +121,23 @@ export class FastLeaderElection implements QuorumCnxPeer {
     return new Promise((resolve) => {
       const round = this.newRound(this.logicalClock + 1n);
       this.attempt = { round, resolve, timer: null, timeoutMs: this.options.minNotificationIntervalMs };
-      this.extensions.start();
-      this.reporter.started(round.vote);
-      this.sendNotifications(this.attempt);
-      this.decideOrWait(this.attempt);
+      this.beginAttempt(this.attempt);
     });
   }
 
+  protected beginAttempt(attempt: ElectionAttempt): void {
+    this.reporter.started(attempt.round.vote);
+    this.sendNotifications(attempt);
+    this.decideOrWait(attempt);
+  }
+
   /** The voting rule: adopt and broadcast a better vote, or join a leader that a quorum already follows. */
-  private onNotification(attempt: ElectionAttempt, sender: ServerId, vote: Vote): void {
+  protected onNotification(attempt: ElectionAttempt, sender: ServerId, vote: Vote): void {
     const { round } = attempt;
     if (vote.state === 'looking') {
-      const previousVote = round.vote;
-      if (round.onLookingNotification(sender, vote)) {
-        this.reporter.voteChanged(previousVote, round.vote);
-        this.resetBackoff(attempt);
-        this.sendNotifications(attempt);
-      } else {
-        this.extensions.resendIfMissed(attempt, sender);
-      }
+      this.countVote(attempt, sender, vote);
     } else if (vote.state === 'following' || vote.state === 'leading') {
-      const winner = round.onEstablishedNotification(sender, vote) ?? this.extensions.acceptLeader(round, vote);
+      const winner = this.establishedLeader(round, sender, vote);
       if (winner !== null) {
         this.finishElection(round, winner, 'joined');
         return;
@@ -167,6 +145,21 @@ export class FastLeaderElection implements QuorumCnxPeer {
     }
     // A notification from a non-voter does not show that any voter is reachable.
     if (this.electorate.isVoter(sender)) this.decideOrWait(attempt);
+  }
+
+  /** @returns whether this server has changed its own vote, and told the voters */
+  protected countVote(attempt: ElectionAttempt, sender: ServerId, vote: Vote): boolean {
+    const { round } = attempt;
+    const previousVote = round.vote;
+    if (!round.onLookingNotification(sender, vote)) return false;
+    this.reporter.voteChanged(previousVote, round.vote);
+    this.resetBackoff(attempt);
+    this.sendNotifications(attempt);
+    return true;
+  }
+
+  protected establishedLeader(round: ElectionRound, sender: ServerId, vote: Vote): Vote | null {
+    return round.onEstablishedNotification(sender, vote);
   }
 
   /**
@@ -177,19 +170,23 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const { clock } = this.world;
     const { round } = attempt;
     attempt.timer?.cancel();
-    const remainingMs = round.remainingWaitMs(clock.monotonicMs());
+    const remainingMs = this.remainingWaitMs(round);
     if (remainingMs === null) {
       attempt.timer = clock.schedule(attempt.timeoutMs, () => this.onNotificationTimeout(attempt));
-    } else if (remainingMs === 0 || this.extensions.canSkipFinalizeWait(round)) {
+    } else if (remainingMs === 0) {
       this.finishElection(round, round.vote, 'elected');
     } else {
       attempt.timer = clock.schedule(remainingMs, () => this.decideOrWait(attempt));
     }
   }
 
+  protected remainingWaitMs(round: ElectionRound): number | null {
+    return round.remainingWaitMs(this.world.clock.monotonicMs());
+  }
+
   /** No voter has sent anything for a while. Our notifications may have been lost, or the other servers may be down. */
   private onNotificationTimeout(attempt: ElectionAttempt): void {
-    if (!this.extensions.tryNewRound(attempt)) this.resendNotifications(attempt);
+    this.resendNotifications(attempt);
     attempt.timeoutMs = Math.min(2 * attempt.timeoutMs, this.options.maxNotificationIntervalMs);
     this.world.log.info(`no leader yet; next notification timeout is ${attempt.timeoutMs} ms`);
     this.decideOrWait(attempt);
@@ -199,12 +196,11 @@ export class FastLeaderElection implements QuorumCnxPeer {
     attempt.timeoutMs = this.options.minNotificationIntervalMs;
   }
 
-  private finishElection(round: ElectionRound, winner: Vote, outcome: 'elected' | 'joined'): void {
+  protected finishElection(round: ElectionRound, winner: Vote, outcome: 'elected' | 'joined'): void {
     const state = this.stateForLeader(winner.leader);
     this.reporter.finished(outcome, winner, state);
     const attempt = this.endAttempt();
     this.lastRound = round.electionEpoch;
-    this.extensions.onElected(round, winner.leader);
     // The vote may have come from another server, with that server's state and message format.
     const vote = { ...winner, state, version: NOTIFICATION_VERSION };
     this.peer.elected(vote);
@@ -221,28 +217,28 @@ export class FastLeaderElection implements QuorumCnxPeer {
   /** Called by the connections with each message, in every state. */
   received(sender: ServerId, message: Buffer): void {
     const notification = this.decode(sender, message);
-    if (notification === null || this.isShutDown) return;
-    const { vote, config } = notification;
-    // A server whose list of servers is out of date adopts the sender's. It shuts this election down and starts another.
-    if (this.attempt) this.extensions.adoptConfigs(this.attempt, sender, notification);
-    if (this.isShutDown) return;
-    if (this.attempt && this.extensions.admit(this.attempt, sender, vote))
-      this.onNotification(this.attempt, sender, vote);
-    this.reply(sender, vote, config);
+    if (notification !== null && !this.isShutDown) this.process(sender, notification);
   }
 
-  /**
-   * Tells a looking sender which server this one votes for or follows. A voter may always reply, and any other server only
-   * to pass on a newer list of servers.
-   */
-  private reply(sender: ServerId, received: Vote, config: string | null): void {
-    const { peer, electorate } = this;
-    const ownVote = this.attempt?.round.vote ?? peer.currentVote;
-    if (ownVote === null || !electorate.mayReply(ownVote.state, config)) return;
-    if (!this.shouldReply(ownVote, received, electorate.isVoter(sender))) return;
-    this.extensions.onReply(sender, received, ownVote);
+  protected process(sender: ServerId, notification: Notification): void {
+    if (this.attempt) this.onNotification(this.attempt, sender, notification.vote);
+    this.reply(sender, notification);
+  }
+
+  /** Tells a looking sender which server this one votes for or follows. */
+  private reply(sender: ServerId, notification: Notification): void {
+    const ownVote = this.voteToReplyWith(sender, notification);
+    if (ownVote === null) return;
     this.reporter.replied(sender, ownVote);
     this.sendNotification(sender, ownVote);
+  }
+
+  /** A voter may always reply, and any other server only to pass on a newer list of servers. */
+  protected voteToReplyWith(sender: ServerId, { vote, config }: Notification): Vote | null {
+    const { peer, electorate } = this;
+    const ownVote = this.attempt?.round.vote ?? peer.currentVote;
+    if (ownVote === null || !electorate.mayReply(ownVote.state, config)) return null;
+    return this.shouldReply(ownVote, vote, electorate.isVoter(sender)) ? ownVote : null;
   }
 
   /** Overridden by tests that inject defects. */
@@ -250,8 +246,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     return shouldReply(ownVote, received, isVoter);
   }
 
-  sendNotifications({ round }: ElectionAttempt): void {
-    const vote = this.extensions.voteToBroadcast(round.vote);
+  sendNotifications({ round }: ElectionAttempt, vote: Vote = round.vote): void {
     for (const voter of this.electorate.otherVoters) this.sendNotification(voter, vote);
   }
 
@@ -266,11 +261,11 @@ export class FastLeaderElection implements QuorumCnxPeer {
   }
 
   sendNotification(to: ServerId, vote: Vote): void {
-    const config = this.peer.membership.committed.toText();
-    this.connections.send(
-      to,
-      encodeNotification({ vote, config, proposedConfig: this.extensions.proposedConfigFor(to, vote) }),
-    );
+    this.send(to, { vote, config: this.peer.membership.committed.toText() });
+  }
+
+  protected send(to: ServerId, notification: Notification & { readonly config: string }): void {
+    this.connections.send(to, encodeNotification(notification));
   }
 
   private decode(sender: ServerId, message: Buffer): Notification | null {
@@ -309,11 +304,10 @@ export class FastLeaderElection implements QuorumCnxPeer {
     return new ElectionRound(elector, electionEpoch);
   }
 
-  private endAttempt(): ElectionAttempt | null {
+  protected endAttempt(): ElectionAttempt | null {
     const { attempt } = this;
     this.attempt = null;
     attempt?.timer?.cancel();
-    this.extensions.stop();
     return attempt;
   }
 }

@@ -1,7 +1,7 @@
 /** The interfaces through which `Follower` and `Observer` plug into the code that all learners share. */
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
-import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
+import type { BatchSettings } from '#12-request-processors/flush/tuned-sync-processor.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { MasterAddress, Upstream } from '#18-follower/leader-connector.js';
 import type { LearnerRequestChain } from '#18-follower/learner-request-chain.js';

@@ -1,6 +1,18 @@
 /**
  * The messages of Zab: every packet that a leader and a learner (a follower or an observer) exchange, as one union.
  *
+ * Zab is an atomic broadcast: one leader puts the transactions in order, and every server applies them in that order. It
+ * guarantees these safety properties, whichever servers crash and whichever connections break:
+ *
+ * - Integrity: a server logs only what a leader proposed, unchanged. No zxid is used twice.
+ * - Primary order: a leader assigns consecutive zxids in its own epoch, after everything in its history.
+ * - Total order: a transaction has the same predecessor on every server as on its leader.
+ * - Agreement: what one server commits never contradicts what another has committed.
+ * - One leader per epoch: no two servers ever serve as leader of the same epoch.
+ * - Nothing committed is lost: a new leader has every transaction that any server has ever committed.
+ *
+ * To keep them, a new leader takes a quorum through two phases before it broadcasts anything:
+ *
  *     phase            learner                          leader
  *     discovery        FOLLOWERINFO, OBSERVERINFO  →
  *                                                  ←    LEADERINFO

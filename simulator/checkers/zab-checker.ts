@@ -1,12 +1,7 @@
 /**
- * Observes all servers of an ensemble at once, which no server can do, and checks Zab's safety properties:
- *
- * - `integrity`: a server logs only what a leader proposed, unchanged. No zxid is used twice.
- * - `primary-order`: a leader assigns consecutive zxids in its own epoch, after everything in its history.
- * - `total-order`: a transaction has the same predecessor on every server as on its leader.
- * - `agreement`: what one server applies never contradicts what another has applied.
- * - `one-leader-per-epoch`: no two servers ever serve as leader of the same epoch.
- * - `nothing-committed-is-lost`: a new leader has every transaction that any server has ever applied.
+ * Observes all servers of an ensemble at once, which no server can do, and checks the safety properties that
+ * chapters/29-zab/quorum-packets.ts states: `integrity`, `primary-order`, `total-order`, `agreement`,
+ * `one-leader-per-epoch` and `nothing-committed-is-lost`.
  *
  * When a quorum persists a new leader's history, all of that history is committed, including proposals that the
  * previous leader never committed.

@@ -100,7 +100,11 @@ export default {
         thread: 'sync',
         show: { zxid: 'lastZxidSeen' },
       },
-      ours: { file: path.OUR_SYNC, at: 'SyncRequestProcessor.flush', show: { zxid: 'this.queued[0].txn.header.zxid' } },
+      ours: {
+        file: path.OUR_SYNC,
+        at: 'SyncRequestProcessor.appendNextBatch',
+        show: { zxid: 'this.queued[0].txn.header.zxid' },
+      },
     },
     {
       on: 'zoo1',

@@ -91,7 +91,7 @@ export default {
       },
       ours: {
         file: path.OUR_SYNC,
-        at: 'SyncRequestProcessor.flush',
+        at: 'SyncRequestProcessor.appendNextBatch',
         show: { 'log zxid': 'this.queued[0].txn.header.zxid', 'tree zxid': 'this.log.tree.lastProcessedZxid' },
       },
     },

@@ -5,8 +5,8 @@ import type { SaslSettings } from '#03-acl/schemes/sasl-login.js';
 import type { ConnectionThrottleSettings } from '#09-session-creation/connection-throttle.js';
 import type { HandshakeServer, KnownSession } from '#09-session-creation/session-handshake.js';
 import type { AuditSettings } from '#12-request-processors/audit/audit-log.js';
+import type { BatchSettings } from '#12-request-processors/flush/tuned-sync-processor.js';
 import type { PrimarySettings } from '#12-request-processors/primary-chain.js';
-import type { BatchSettings } from '#12-request-processors/sync-request-processor.js';
 import type { ThrottleSettings } from '#12-request-processors/throttling/request-throttler.js';
 import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
 

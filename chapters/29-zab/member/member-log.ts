@@ -4,7 +4,7 @@
  * It never waits for the disk on the event loop. The other members can form a quorum without this disk, and they must
  * keep getting replies to their pings and requests while it is slow.
  */
-import { type BatchSettings, SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
+import { type BatchSettings, TunedSyncProcessor } from '#12-request-processors/flush/tuned-sync-processor.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Database } from '#32-storage/database.js';
@@ -32,7 +32,7 @@ export interface MemberLogCallbacks {
 export class MemberLog {
   private readonly database: Database;
   private readonly syncLimitMs: number;
-  private readonly syncProcessor: SyncRequestProcessor<LoggedTxn>;
+  private readonly syncProcessor: TunedSyncProcessor<LoggedTxn>;
   /** The size of the transactions that were added and are not durable yet. */
   private unloggedBytes = 0;
 
@@ -44,7 +44,7 @@ export class MemberLog {
       this.unloggedBytes -= txn.bytes.length;
       onLogged(txn);
     };
-    this.syncProcessor = new SyncRequestProcessor<LoggedTxn>(
+    this.syncProcessor = new TunedSyncProcessor<LoggedTxn>(
       { clock: member.world.clock, onBatchDone, onFailure },
       // A flush writes everything that was added, so a smaller batch would only delay the ACKs of durable transactions.
       // The limit still ends a flush delay early.

@@ -5,7 +5,8 @@
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { sameVote, type Vote } from '#14-leader-election/vote.js';
 import { type Candidate, ElectionRound, type Elector } from '#15-fast-leader-election/election-round.js';
-import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
+import { ExtendedElection } from '#15-fast-leader-election/extensions/extended-election.js';
+import type { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 
 export interface ElectionDefect {
   /** The false assumption behind the defect. */
@@ -17,7 +18,7 @@ export interface ElectionDefect {
 
 /** A correct election that uses the given round class. */
 function withRound(Round: typeof ElectionRound): typeof FastLeaderElection {
-  return class extends FastLeaderElection {
+  return class extends ExtendedElection {
     protected override createRound(elector: Elector, electionEpoch: bigint): ElectionRound {
       return new Round(elector, electionEpoch);
     }
@@ -85,7 +86,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   {
     assumption: 'Observers count toward a quorum.',
     caughtBy: [LEADER_HAS_QUORUM],
-    Election: class extends FastLeaderElection {
+    Election: class extends ExtendedElection {
       protected override createRound(elector: Elector, electionEpoch: bigint): ElectionRound {
         const [verifier] = elector.verifiers;
         const voters = verifier?.votingMembers.size ?? 0;
@@ -140,14 +141,14 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   {
     assumption: 'A LOOKING server never has to resend its vote.',
     caughtBy: [BOUNDED_DECISION_TIME],
-    Election: class extends FastLeaderElection {
+    Election: class extends ExtendedElection {
       protected override resendNotifications(): void {}
     },
   },
   {
     assumption: 'Only the leader has to reply to a server that joins late.',
     caughtBy: [BOUNDED_DECISION_TIME],
-    Election: class extends FastLeaderElection {
+    Election: class extends ExtendedElection {
       protected override shouldReply(ownVote: Vote, received: Vote, isVoter: boolean): boolean {
         return ownVote.state === 'leading' && super.shouldReply(ownVote, received, isVoter);
       }
@@ -189,7 +190,7 @@ export const ELECTION_DEFECTS: readonly ElectionDefect[] = [
   {
     assumption: 'Every notification from a LOOKING server needs a reply.',
     caughtBy: [BOUNDED_MESSAGE_RATE],
-    Election: class extends FastLeaderElection {
+    Election: class extends ExtendedElection {
       protected override shouldReply(_ownVote: Vote, received: Vote): boolean {
         return received.state === 'looking';
       }

@@ -11,7 +11,8 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
-import { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
+import { ExtendedElection } from '#15-fast-leader-election/extensions/extended-election.js';
+import type { FastLeaderElection } from '#15-fast-leader-election/fast-leader-election.js';
 import type { ElectingPeer } from '#15-fast-leader-election/peer/electing-peer.js';
 import type { FastLeaderElectionOptions } from '#15-fast-leader-election/peer/election-options.js';
 import { QuorumCnxManager, type QuorumCnxOptions } from '#15-fast-leader-election/quorum-cnx-manager.js';
@@ -47,7 +48,7 @@ export class VotingPeer implements ElectingPeer {
     this.role = self.role;
     this.membership = { committed: verifier, proposed: null };
     this.options = options;
-    const { Election = FastLeaderElection, Connections = QuorumCnxManager } = options;
+    const { Election = ExtendedElection, Connections = QuorumCnxManager } = options;
     const addresses = self.addresses.map(({ election }) => election);
     const cnxOptions = { id, electionAddresses: addresses, ...options.connections };
     this.election = new Election(

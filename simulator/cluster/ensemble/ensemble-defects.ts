@@ -5,7 +5,7 @@
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction } from '#06-network-protocol/txn.js';
-import { Leader } from '#17-leader/leader.js';
+import { ExtendedLeader } from '#17-leader/extensions/extended-leader.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { Database } from '#32-storage/database.js';
 import { defectiveRoles, type EnsembleDefect } from '#simulator/cluster/ensemble/defect-injection.js';
@@ -71,7 +71,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
           database.appendSerialized(txn);
           member.world.clock.atEndOfTurn(() => acknowledgeForAll(txn.zxid));
         };
-        const leader = new Leader({ ...member, database: withOverrides(database, { appendSerialized }) });
+        const leader = new ExtendedLeader({ ...member, database: withOverrides(database, { appendSerialized }) });
         return leader;
       },
     }),
@@ -189,7 +189,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     caughtBy: [ENSEMBLE_RECOVERS],
     roles: defectiveRoles({
       createLeader: (member) => {
-        const leader = new Leader(member);
+        const leader = new ExtendedLeader(member);
         leader.newEpoch.waitForNewLeaderAck = () => Promise.resolve();
         return leader;
       },
@@ -212,7 +212,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     caughtBy: [COMMITS_ON_DISK],
     roles: defectiveRoles({
       createLeader: (member) => {
-        const leader = new Leader(member);
+        const leader = new ExtendedLeader(member);
         const { newEpoch } = leader;
         const waitForEpochAck = newEpoch.waitForEpochAck.bind(newEpoch);
         newEpoch.waitForEpochAck = (id, summary) => waitForEpochAck(id, summary && { epoch: 0n, zxid: zxid(0n) });
@@ -247,7 +247,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     caughtBy: [DEPOSED_SYNC, FRESH_READ_AFTER_SYNC],
     roles: defectiveRoles({
       createLeader: (member) => {
-        const leader = new Leader(member);
+        const leader = new ExtendedLeader(member);
         void leader.broadcastStarted.promise.then(({ server: { proposals } }) => {
           const readBarrier = proposals.readBarrier.bind(proposals);
           proposals.readBarrier = (callback) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
-import { Leader } from '#17-leader/leader.js';
+import { ExtendedLeader } from '#17-leader/extensions/extended-leader.js';
 import { epochZxid } from '#29-zab/quorum-packets.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { retryOnConnectionLoss } from '#tests/fixtures/retry-on-connection-loss.js';
@@ -13,20 +13,20 @@ interface ServerInternals {
 }
 
 test('a leader that exhausts its zxid counter steps down, and the ensemble continues in the next epoch', async () => {
-  const leaders: Leader[] = [];
+  const leaders: ExtendedLeader[] = [];
   const zoo = new SimulatedEnsemble({
     seed: 1,
     roles: (peer) => ({
       ...createServerRoles(peer),
       leading: () => {
-        leaders.push(new Leader(peer.member));
-        return leaders.at(-1) as Leader;
+        leaders.push(new ExtendedLeader(peer.member));
+        return leaders.at(-1) as ExtendedLeader;
       },
     }),
   });
   await zoo.settle(zoo.startAll());
   await zoo.untilAgreed();
-  const { server } = await zoo.settle((leaders[0] as Leader).broadcastStarted.promise);
+  const { server } = await zoo.settle((leaders[0] as ExtendedLeader).broadcastStarted.promise);
   const { prep } = (server as unknown as ServerInternals).chain;
   prep.lastZxid = zxid(epochZxid(1n) + 0xffff_fff0n);
 
