@@ -35,14 +35,8 @@ export class PayoutWorker {
   }
 
   /**
-   * Tries to become the leader by creating the znode `LEADER_PATH`, with the worker's name as its data.
-   *
-   *     await this.zoo.create(path, data, { mode: CreateMode.ephemeral });
-   *
-   * ZooKeeper deletes an ephemeral znode when the session that created it ends, for example because the worker crashed.
-   * If the znode already exists, `create` throws an error for which `hasErrorCode(error, ErrorCode.NodeExists)` is
-   * true. Rethrow any other error.
-   *
+   * Tries to become the leader by creating `LEADER_PATH`. Only one worker's create can succeed. The znode is ephemeral,
+   * so ZooKeeper deletes it when that worker's session ends, for example after a crash.
    * @returns whether this worker became the leader
    * @lab 00.1
    */
@@ -51,14 +45,15 @@ export class PayoutWorker {
       await this.zoo.create(LEADER_PATH, this.name, { mode: CreateMode.ephemeral });
       return true;
     } catch (error) {
+      // Any other error, such as ConnectionLoss, does not show that another worker is the leader.
       if (hasErrorCode(error, ErrorCode.NodeExists)) return false;
       throw error;
     }
   }
 
   /**
-   * Resolves once this worker is the leader. It tries to become the leader, and each time it finds that another worker
-   * is the leader, it awaits `this.waitUntilNoLeader()` and tries again. It does not need to catch any errors.
+   * Resolves once this worker is the leader. Whenever the leader's znode disappears, the waiting workers race to create
+   * it again, and the losers keep waiting.
    *
    * @lab 00.2
    */
@@ -67,9 +62,8 @@ export class PayoutWorker {
   }
 
   /**
-   * Returns whether this worker may make the next payment. It may pay only if it is sure that no other worker is
-   * the leader. `this.isLeader` reflects the last notification it received. `this.zoo.status` is 'connected',
-   * 'suspended' (while ZooKeeper is not responding) or 'lost'.
+   * Returns whether this worker may make the next payment. A disconnected leader stops paying: its session may expire
+   * and another worker may take over, but no notification would arrive to clear `isLeader`.
    *
    * @lab 00.3
    */

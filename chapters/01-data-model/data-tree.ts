@@ -1,17 +1,21 @@
 /**
- * The data tree and the operations that transactions perform on it: creating, modifying and deleting nodes, and
- * updating the stat of the node and its parent.
+ * The data tree, which is ZooKeeper's replicated state machine. Every server holds the whole tree of znodes in memory,
+ * and changes it by applying transactions in the order of their IDs, the zxids. A write has already been validated when
+ * it gets here, so the methods below check no permissions or versions. They have two properties:
  *
- * The operations are deterministic. Every value (zxid, time, versions) comes from the transaction, so applying the same
- * transaction to two equal trees yields two equal trees. They are also idempotent, because a fuzzy snapshot may already
- * contain the effects of transactions that are replayed over it. Parts of the tree may then be newer than the
- * transaction; replay brings the rest up to date, and anything that it overwrites is restored by a later transaction.
- * Replay ignores the NoNode and NodeExists errors that this causes.
+ * - They are deterministic. Every value (zxid, time, versions) comes from the transaction, so servers that apply the
+ *   same transactions have the same tree.
+ * - They are idempotent. Recovery loads a snapshot and replays the log over it, but the snapshot is fuzzy: it was
+ *   written while the tree kept changing, so it may already contain some of those transactions. Replay brings the older
+ *   nodes up to date, and anything newer that it overwrites is restored by a later transaction. It ignores the NoNode
+ *   and NodeExists errors along the way.
  *
- * The base class `NodeStore` maps paths to nodes, and sessions to their ephemeral nodes. Nodes share their access control
- * lists (ACLs) through a cache, and hold only an ID. Besides persistent and ephemeral nodes, there are two kinds that the
- * server deletes once they are unused. In a node's stat, the prefixes c, m and p of a zxid stand for the node's creation,
- * its last modification, and the last change to its list of children.
+ * A node's metadata is its stat, in which `czxid` is the zxid of its creation, `mzxid` that of the last change to its
+ * data, and `pzxid` that of the last change to its list of children. A node is persistent, ephemeral (deleted with its
+ * session), or a container or TTL node (deleted once it is unused).
+ *
+ * The base class `NodeStore` maps paths to nodes, and sessions to their ephemeral nodes. Nodes share their access
+ * control lists (ACLs) through a cache, and hold only an ID.
  *
  * @apache server.DataTree
  */
@@ -44,14 +48,8 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Returns the stat that clients see for a node. Three fields are derived instead of copied:
-   *
-   * - `cversion` counts all changes to the list of children, both creates and deletes. The node's own field counts only
-   *   creates; every child that was created and no longer exists was deleted. Like all counters, the result is a signed
-   *   32-bit integer and wraps around.
-   * - `ephemeralOwner` is reported only for ephemeral nodes. Other kinds of node store a marker in that field (see
-   *   `kind`) and report `NO_SESSION`.
-   * - `dataLength` is in bytes, and is 0 for null data.
+   * Returns the stat that clients see for a node. Most of its fields are stored as they are, but `cversion` and
+   * `ephemeralOwner` mean something else to a client than they do in the tree.
    *
    * @apache server.DataNode#copyStat
    * @lab 01.1
@@ -64,8 +62,10 @@ export class DataTree extends NodeStore {
       ctime: node.ctime,
       mtime: node.mtime,
       version: node.version,
+      // The node counts only the creates of children. Clients see creates + deletes, and deletes = creates - children.
       cversion: (2 * node.cversion - numChildren) | 0,
       aversion: node.aversion,
+      // Container and TTL nodes keep a marker in this field, which is not a session ID.
       ephemeralOwner: this.kind(node.ephemeralOwner) === 'ephemeral' ? node.ephemeralOwner : NO_SESSION,
       dataLength: node.dataLength,
       numChildren,
@@ -74,18 +74,10 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Creates a node (`insert` links it into the tree) and updates the parent: its `cversion` becomes `parentCVersion`
-   * and its `pzxid` becomes the zxid of this create. The two fields only advance, and only together: if the parent's
-   * cversion is already at least `parentCVersion`, compared as signed integers, the parent is left unchanged.
-   *
-   * During replay the node may already exist. Its parent may still be out of date, and its ACL id may be stale. In that
-   * case the parent is updated and the node's ACL is replaced (`replaceAcl`) before NodeExists is thrown; the rest of
-   * the node is left unchanged.
-   * @param stat the stat of the new node; its czxid is the zxid of the transaction
-   * @param parentCVersion the parent's new cversion; -1 (in logs written before 3.4) means its current cversion plus
-   * one
-   * @throws {KeeperException} NoNode if the parent does not exist, in which case nothing changes; NodeExists if the
-   * node already exists
+   * Creates a node, and records the new child in its parent's `cversion` and `pzxid`.
+   * @param stat the new node's stat, whose `czxid` is the zxid of the transaction
+   * @param parentCVersion the parent's new cversion. Unlike an increment, an absolute value is safe to replay.
+   * @throws {KeeperException} NoNode if the parent does not exist; NodeExists if the node does
    * @apache server.DataTree#createNode
    * @lab 01.2
    */
@@ -97,9 +89,12 @@ export class DataTree extends NodeStore {
     parentCVersion: number,
   ): DataNode {
     const parent = this.require(parentPath(path));
+    // The parent comes first, because a fuzzy snapshot can contain the node and still have the parent's old stat.
+    // (Apache's method throws first, and its caller repairs the parent.)
     this.updateParentOnCreate(parent, parentCVersion, stat.czxid);
     const existing = this.get(path);
     if (existing) {
+      // The snapshot's ACL table may predate the node too, and lack the ACL that the node refers to.
       this.replaceAcl(existing, acl);
       throw KeeperException.of(ErrorCode.NodeExists);
     }
@@ -110,11 +105,9 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Replaces a node's data, sets its version, and records the zxid and time of the modification, even if the node is
-   * newer than the transaction. The parent does not change.
-   * @param version the node's new version
-   * @param timeMs wall-clock time of the transaction
-   * @throws {KeeperException} NoNode if the node does not exist
+   * Replaces a node's data, and records the new version and the transaction's zxid and time. Replay may take the node
+   * back to an older version, but the later transactions bring it forward again.
+   * @throws {KeeperException} NoNode
    * @apache server.DataTree#setData
    * @lab 01.3
    */
@@ -129,9 +122,8 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Replaces a node's ACL and sets its ACL version. The listener is not notified, because the data does not change.
-   * @param aversion the node's new aversion
-   * @throws {KeeperException} NoNode if the node does not exist
+   * Replaces a node's ACL, and records the new ACL version. No watch fires for this, so the listener is not notified.
+   * @throws {KeeperException} NoNode
    * @apache server.DataTree#setACL
    * @lab 01.3
    */
@@ -143,33 +135,27 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Deletes a node (`remove` unlinks it from the tree and all indexes) and updates the parent's `pzxid`, which never
-   * decreases. The parent's own `cversion` field counts only creates and does not change.
-   *
-   * During replay the node may already be gone while its parent is still out of date, so the parent is updated even
-   * then. The listener receives the ACLs that the node and its parent had. Note that an ACL is evicted from the cache
-   * when the last node that uses it is removed.
+   * Deletes a node, and advances its parent's `pzxid`. The stored `cversion` counts only creates, so it stays the same.
    * @throws {KeeperException} NoNode if the parent or the node does not exist
    * @apache server.DataTree#deleteNode
    * @lab 01.4
    */
   deleteNode(path: string, zxid: Zxid): void {
     const parent = this.require(parentPath(path));
+    // The parent comes first, because a fuzzy snapshot can lack the node and still have the parent's old pzxid.
     if (zxid > parent.pzxid) parent.pzxid = zxid;
     const node = this.require(path);
+    // Read the ACL now, because removing the last node that uses it evicts it from the cache.
     const acl = this.acl(node);
     this.remove(path, node, parent);
     this.listener?.nodeDeleted(path, zxid, acl, this.acl(parent));
   }
 
   /**
-   * Deletes the ephemeral nodes of a closed session as `deleteNode` does, in the order that the transaction lists them.
-   * During replay some of them may already be gone, which is not an error. Any node that the session owns but the list
-   * omits is deleted too, after the listed ones and in any order, because nothing else would ever delete it.
-   * @param paths the paths listed in the transaction; null if it has no list, which means all of the session's nodes,
-   * in any order
-   * @returns the paths that the session owned but the transaction did not list, in any order; empty if `paths` is
-   * null
+   * Deletes the ephemeral nodes of a closed session: first those that the transaction lists, and then any others that
+   * the session owns in this tree, because nothing else would ever delete them.
+   * @param paths the transaction's list, or null if it has none, which stands for all of the session's nodes
+   * @returns the paths that the session owned but the list omitted
    * @apache server.DataTree#killSession
    * @lab 01.5
    */
@@ -182,18 +168,23 @@ export class DataTree extends NodeStore {
   }
 
   /**
-   * Only advances the parent: replaying an older create must not roll back its cversion and pzxid.
+   * Only moves `cversion` and `pzxid` forward, because during replay the parent may be newer than the create.
    *
    * @lab 01.2 helper
    */
   private updateParentOnCreate(parent: DataNode, parentCVersion: number, zxid: Zxid): void {
+    // Logs written before ZooKeeper 3.4 have no parentCVersion, which is read as -1.
     const cversion = parentCVersion === -1 ? parent.cversion + 1 : parentCVersion;
     if (cversion <= parent.cversion) return;
     parent.cversion = cversion;
     parent.pzxid = zxid;
   }
 
-  /** @lab 01.5 helper */
+  /**
+   * Skips a node that is already gone, as it can be during replay, so that the session's other nodes are still deleted.
+   *
+   * @lab 01.5 helper
+   */
   private deleteIfExists(path: string, zxid: Zxid): void {
     try {
       this.deleteNode(path, zxid);

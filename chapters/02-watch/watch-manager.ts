@@ -50,8 +50,8 @@ export class WatchManager {
   private recursiveCount = 0;
 
   /**
-   * Registers a watch. The watcher keeps its existing watches on this path: adding the same mode again has no effect,
-   * and a different mode is held in addition.
+   * Registers a watch, in addition to any that the watcher has on this path in other modes. Registering the same watch
+   * twice has no effect, so it still fires only once.
    * @param mode a single `WatchMode` bit
    * @apache server.watch.WatchManager#addWatch
    * @lab 02.1
@@ -72,7 +72,7 @@ export class WatchManager {
   }
 
   /**
-   * Removes the watcher's watches in these modes from a path. A path with no watchers left is dropped from the table.
+   * Removes the watcher's watches in these modes from a path.
    * @param modes a mask of `WatchMode` bits
    * @returns false if there was no such watch
    * @apache server.watch.WatchManager#removeWatcher
@@ -86,8 +86,7 @@ export class WatchManager {
   }
 
   /**
-   * Removes all watches of a closed connection, and drops every reference to it. The cost must depend on the number of
-   * its own watches, not on those of other watchers.
+   * Removes all watches of a closed connection. The reverse index finds them without a scan of every watched path.
    *
    * @apache server.watch.WatchManager#removeWatcher
    * @lab 02.2
@@ -98,9 +97,8 @@ export class WatchManager {
   }
 
   /**
-   * The watchers that an event on a path notifies, each listed once. First come those with a watch of any mode on the
-   * path itself, then those with a recursive watch on an ancestor, from the parent up to the root. The watchers of one
-   * path are in registration order, and each keeps its position for as long as it has a watch of any mode there.
+   * The watchers that an event on a path notifies: those on the path itself, then those with a recursive watch on an
+   * ancestor, up to the root. Zoowalk only: the watchers of one path are in registration order.
    * @returns a new set, which later changes to the watches do not affect
    * @apache server.watch.PathParentIterator
    * @lab 02.3
@@ -118,12 +116,8 @@ export class WatchManager {
   }
 
   /**
-   * Fires an event on a path: notifies the watchers in the order of `watchersOf`, and removes the one-shot watches on
-   * this path. A watcher may register a watch again while it is being notified, and that watch is for the next event.
-   * This is called for every change to the tree, so its cost must not depend on the watches of unrelated paths. If the
-   * path has no watch and no watch is recursive, it must not depend on those of its ancestors either.
-   * @param suppress watchers that were already notified. They are not notified again, but their one-shot watches are
-   * still removed
+   * Fires an event on a path: notifies each matching watcher once, and removes the one-shot watches on the path.
+   * @param suppress watchers that were already notified of this event. They only lose their one-shot watches.
    * @returns all watchers that the event matched, including suppressed ones
    * @apache server.watch.WatchManager#triggerWatch
    * @lab 02.4
@@ -135,9 +129,11 @@ export class WatchManager {
     acl: readonly ACL[] | null,
     suppress: ReadonlySet<Watcher> = NO_WATCHERS,
   ): ReadonlySet<Watcher> {
+    // This runs for every change to the tree, so allocate nothing if no watch can match.
     if (this.isEmpty || (this.recursiveCount === 0 && !this.watchTable.has(path))) return NO_WATCHERS;
     const watchers = this.watchersOf(path);
     for (const watcher of watchers) {
+      // Remove before notifying, so that a watch that the watcher sets in response stays for the next event.
       this.remove(path, watcher, WatchMode.standard);
       if (!suppress.has(watcher)) watcher.process(type, path, zxid, acl);
     }
@@ -224,7 +220,7 @@ export class TreeWatches implements TreeListener {
   readonly children = new WatchManager();
 
   /**
-   * Registers a persistent watch, which fires for changes to the node itself and to its list of children.
+   * Registers a persistent watch. It goes into both sets, because it fires for the node and for its list of children.
    *
    * @apache server.DataTree#addWatch
    * @lab 02.5
@@ -235,8 +231,8 @@ export class TreeWatches implements TreeListener {
   }
 
   /**
-   * Registers a recursive watch, which fires for changes to the node and to each of its descendants, but never with
-   * NodeChildrenChanged.
+   * Registers a recursive watch. It is only a data watch: it reports the creation or deletion of each descendant, which
+   * makes NodeChildrenChanged redundant.
    *
    * @apache server.DataTree#addWatch
    * @lab 02.5
@@ -277,10 +273,9 @@ export class TreeWatches implements TreeListener {
   }
 
   /**
-   * Handles a create: fires NodeCreated for the data watches on the path, then NodeChildrenChanged for the child
-   * watches on its parent. The path is never the root.
-   * @param acl the new node's ACL, which determines who may receive events about it
-   * @param parentAcl the parent's ACL, which determines who may receive events about its list of children
+   * Fires NodeCreated on the path, then NodeChildrenChanged on its parent. Each event carries the ACL of the node that
+   * it names, which decides who may receive it.
+   *
    * @lab 02.5
    */
   nodeCreated(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void {
@@ -289,8 +284,8 @@ export class TreeWatches implements TreeListener {
   }
 
   /**
-   * Handles a delete: fires NodeDeleted for the data watches on the path and then for its child watches, without
-   * notifying any watcher twice. Then fires NodeChildrenChanged for the child watches on its parent.
+   * Fires NodeDeleted on the path, then NodeChildrenChanged on its parent. NodeDeleted goes to both the data watches
+   * and the child watches, but only once to a watcher that has both.
    *
    * @lab 02.5
    */
@@ -301,7 +296,7 @@ export class TreeWatches implements TreeListener {
   }
 
   /**
-   * Handles a setData: fires NodeDataChanged for the data watches on the path.
+   * Fires NodeDataChanged on the path. The parent's list of children is unchanged, so no child watch fires.
    *
    * @lab 02.5
    */

@@ -74,13 +74,8 @@ export class AccessControl {
   }
 
   /**
-   * Whether a node's ACL grants a client access. One entry is enough, provided that it both grants one of the required
-   * permissions and matches the client. `world:anyone` matches every client. Any other entry matches a client that has
-   * an identity of the same scheme which that scheme's provider accepts (`matches`). An entry whose scheme this server
-   * does not know matches no client.
-   *
-   * A null or empty ACL permits everything. A client with an identity of the scheme `super` is always permitted, and so
-   * is every client on a server that skips ACL checks.
+   * Whether a node's ACL grants a client access: one entry has to both grant the permission and match the client. ACLs
+   * have no deny entries, so their order does not matter. The super user is always permitted.
    * @param requiredPerms one or more `Perms` bits; any one of them is enough
    * @lab 03.1
    */
@@ -92,7 +87,11 @@ export class AccessControl {
     return identities.some(({ scheme }) => scheme === SUPER_SCHEME);
   }
 
-  /** @lab 03.1 helper */
+  /**
+   * The scheme's provider decides what matches, because an `ip` entry, for example, can name a whole network.
+   *
+   * @lab 03.1 helper
+   */
   private matchesAnyIdentity(identities: Identities, { scheme, id: aclId }: Id): boolean {
     const provider = this.providers.get(scheme ?? '');
     if (!provider) return false;
@@ -107,10 +106,8 @@ export class AccessControl {
   }
 
   /**
-   * Validates and expands one entry of an ACL that a client sent. An entry of the scheme `auth` stands for the client
-   * itself: it expands to one entry for each of the client's authenticated identities (`isAuthenticated`), in their
-   * order and with this entry's permissions, and its id is ignored. Any other entry expands to itself, provided that
-   * this server knows the scheme and the scheme accepts the id (`isValid`).
+   * Validates and expands one entry of an ACL that a client sent. The scheme `auth` stands for the client itself, and
+   * becomes one entry for each identity that it has authenticated. Any other entry is kept as it is.
    * @throws {KeeperException} InvalidACL if the client has no authenticated identity for `auth`, the scheme is unknown,
    * or the id is invalid; MarshallingError if the scheme is known but the id is null
    * @lab 03.2
@@ -118,6 +115,7 @@ export class AccessControl {
   expandEntry(entry: ACL, identities: Identities): ACL[] {
     const { scheme, id } = entry.id;
     if (scheme === 'auth') {
+      // This leaves out the IP address, which the client did nothing to prove and other processes share.
       const authenticated = identities.filter((identity) => this.providers.get(identity.scheme ?? '')?.isAuthenticated);
       if (authenticated.length === 0) throw KeeperException.of(ErrorCode.InvalidACL);
       return authenticated.map((identity) => ({ perms: entry.perms, id: identity }));
@@ -129,12 +127,9 @@ export class AccessControl {
   }
 
   /**
-   * Converts the ACL that a client sent into the ACL to store: the expansion of each entry, in order, without
-   * duplicates. Two entries are duplicates if their permissions, scheme and id are equal, and the first one is kept.
-   *
-   * ACLs are not inherited, so an ACL with no entries is an error. A small request can also expand to a large ACL,
-   * because `auth` stands for all of the client's identities. The size of every expanded entry therefore counts,
-   * including duplicates, and the expansion stops as soon as the total is too large (`enforceSizeLimit`).
+   * Converts the ACL that a client sent into the ACL to store, by expanding each entry and dropping duplicates. An
+   * empty ACL is rejected, because `permits` would treat it as open. Zoowalk also limits the size, because `auth` can
+   * expand a small request into a transaction that is too large to read back from the log.
    * @throws {KeeperException} InvalidACL if the ACL is null, empty or too large; also any error from `expandEntry`
    * @lab 03.3
    */
@@ -144,6 +139,7 @@ export class AccessControl {
     let bytes = 0;
     for (const entry of acl ?? []) {
       for (const expanded of this.expandEntry(entry, identities)) {
+        // Duplicates count too, so that the limit also bounds the work that one request can cause.
         bytes += serializedBytes(expanded);
         this.enforceSizeLimit(bytes);
         const key = `${expanded.perms} ${expanded.id.scheme}:${expanded.id.id}`;
@@ -173,10 +169,9 @@ export class AccessControl {
   }
 
   /**
-   * Returns a node's ACL as a client may see it. A client that is permitted to change the ACL sees it unmodified. Other
-   * clients see all the entries, but nothing that would help to guess a password: in an entry of the scheme `digest`,
-   * the id `user:hash` becomes `user:x`, even if that scheme has since been disabled.
-   * @param acl the node's stored ACL, which is never null and must not be modified
+   * Returns a node's ACL as a client may see it. A digest `user:hash` becomes `user:x`, because the hash would allow
+   * guessing the password offline. A client with ADMIN sees the hashes, which it has to send back to edit the ACL.
+   *
    * @lab 03.4
    */
   redactFor(acl: readonly ACL[], identities: Identities): readonly ACL[] {

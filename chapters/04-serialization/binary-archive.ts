@@ -118,8 +118,7 @@ export class BinaryOutputArchive {
   }
 
   /**
-   * Writes the string's length in bytes as an int, followed by the bytes that `writeJuteString` produces. Null is
-   * written as the length -1 with no bytes, which is distinct from the empty string.
+   * Writes the string's length in bytes, then the bytes. Null is the length -1, and differs from the empty string.
    *
    * @lab 04.2
    */
@@ -158,8 +157,7 @@ export class BinaryOutputArchive {
   }
 
   /**
-   * Writes the element count as an int, followed by each element, using `writeElement`. Null is written as the count
-   * -1.
+   * Writes the element count, then each element. Null is the count -1, and differs from the empty vector.
    *
    * @lab 04.2
    */
@@ -184,9 +182,8 @@ export class BinaryOutputArchive {
   }
 
   /**
-   * Ensures that there is room for `bytes` more bytes after `position`. If there is not, replaces `buffer` with a
-   * larger one that keeps the bytes already written. The amortized cost per byte, in time and in memory allocated,
-   * must be constant, however long a series of small writes is. `view` must always be a view of the current `buffer`.
+   * Makes room for `bytes` more bytes. The buffer at least doubles when it grows, which keeps the total amount of
+   * copying linear in the size of the output.
    *
    * @lab 04.1
    */
@@ -303,11 +300,9 @@ export class BinaryInputArchive {
   }
 
   /**
-   * Reads a value written by `writeVector`, calling `readElement` for each element. The count is untrusted: however
-   * large it is, time and memory must be proportional to the data actually present.
-   *
-   * @throws {ArchiveError} with the reason `unreasonable-length` if the count is negative and not -1. Errors from
-   * `readElement` propagate.
+   * Reads a value written by `writeVector`. The array grows with the elements instead of being allocated from the
+   * untrusted count, so an inflated count only runs into the end of the data.
+   * @throws {ArchiveError} `unreasonable-length` if the count is below -1 (Zoowalk only: Apache reads an empty vector)
    * @lab 04.5
    */
   readVector<T>(readElement: (archive: this) => T): T[] | null {
@@ -333,11 +328,10 @@ export class BinaryInputArchive {
   }
 
   /**
-   * Advances past the next `bytes` bytes and returns the offset in `buffer` at which they start. The input stops at
-   * `end`: any bytes of `buffer` beyond that belong to other data. A subclass's override may replace `buffer` before it
-   * returns the offset.
-   *
-   * @throws {ArchiveError} with the reason `end-of-data` if fewer bytes remain; the position is then unchanged
+   * Advances past the next `bytes` bytes and returns their offset in `buffer`. It checks against `end`, because the
+   * rest of the buffer may hold the next message. An override may replace `buffer`, so callers read that field
+   * afterward.
+   * @throws {ArchiveError} `end-of-data` if fewer bytes remain
    * @lab 04.3
    */
   protected consume(bytes: number): number {
@@ -350,10 +344,9 @@ export class BinaryInputArchive {
   }
 
   /**
-   * Reads the length of a string or buffer, which must be from -1 to `maxElementBytes`, inclusive.
-   *
-   * @throws {ArchiveError} with the reason `unreasonable-length` if it is out of range, in which case the message
-   * includes a phrase like `Unreasonable length = -2`; or with the reason `end-of-data`
+   * Reads the length of a string or buffer, or -1 for null. The limit keeps a corrupt length from making the reader
+   * load gigabytes.
+   * @throws {ArchiveError} `unreasonable-length` or `end-of-data`
    * @lab 04.4
    */
   private readLength(): number {
@@ -387,12 +380,9 @@ export function juteStringByteLength(value: string): number {
 }
 
 /**
- * Encodes a string into `buffer` at offset `start`, without a length prefix. The caller ensures that there is room.
- *
- * Each UTF-16 code unit (`charCodeAt`) is encoded separately, using the bit layout of UTF-8: one byte below 0x80, two
- * bytes below 0x800, and three bytes otherwise. For most text the result is UTF-8. A character above U+FFFF consists of
- * two code units, so it takes six bytes where UTF-8 takes four.
- *
+ * Encodes a string into `buffer` at `start`, where the caller has made room. Like Apache's writer, it applies UTF-8's
+ * bit layout to each UTF-16 code unit separately. The result is UTF-8, except that a character above U+FFFF, which has
+ * two code units, takes six bytes instead of four.
  * @returns the offset just past the last byte written
  * @lab 04.2
  */

@@ -39,11 +39,8 @@ const MAP_SYNTAX = 'The syntax of a map is: map<key type, value type>';
 
 /**
  * A recursive descent parser for modules, with one method per grammar rule. Each method starts at the first token of
- * its construct and returns after consuming the last.
- *
- * Every method throws a `JuteError` positioned at the first invalid token. There is one exception: if a field with a
- * duplicate name or a map key of an invalid type contains a second error, such as a missing semicolon, either error may
- * be reported.
+ * its construct and returns after consuming the last, or throws a `JuteError` that points to the invalid token. The
+ * parameter `module` is the name of the module being parsed.
  */
 export class RecordParser {
   private readonly tokens: TokenReader;
@@ -68,13 +65,8 @@ export class RecordParser {
   }
 
   /**
-   * Parses a type: a keyword in `PRIMITIVE_TYPES`, `vector<type>`, `map<type, type>`, or the name of a record, which
-   * `recordType` parses.
+   * Parses a type: a primitive, `vector<type>`, `map<type, type>` or a record's name. The next token decides which.
    *
-   * Map entries are written in key order, so a map key must be a primitive type other than `buffer`. Any other key type
-   * is an error, reported at the first token of the key.
-   * @param module the name of the module being parsed
-   * @throws {JuteError} if the type is missing or incomplete
    * @lab 05.1
    */
   type(module: string): Type {
@@ -99,7 +91,11 @@ export class RecordParser {
     return { kind: 'vector', element };
   }
 
-  /** @lab 05.1 helper */
+  /**
+   * Zoowalk only: a key is a primitive other than `buffer`, because entries are written in key order.
+   *
+   * @lab 05.1 helper
+   */
   private map(module: string): Type {
     this.tokens.expect('map', '');
     this.tokens.expect('<', MAP_SYNTAX);
@@ -119,12 +115,9 @@ export class RecordParser {
   }
 
   /**
-   * Parses the name of a record that is already in `symbols`. A name with dots is fully qualified, like
-   * `org.apache.zookeeper.data.Id`. A name without dots refers to the current module, never to another one. The
-   * returned type references the declaration object from the symbol table, not a copy.
-   * @param module the name of the module being parsed
-   * @throws {JuteError} the result of `symbols.unknownTypeError`, at the first token of the name, if the record is
-   * unknown
+   * Parses the name of a record, and looks it up among those declared so far. A name with dots is fully qualified, like
+   * `org.apache.zookeeper.data.Id`, and any other belongs to the current module.
+   *
    * @lab 05.2
    */
   recordType(module: string): Type {
@@ -137,10 +130,8 @@ export class RecordParser {
   }
 
   /**
-   * Parses a field: a type, a name and a semicolon. The field's comment consists of the comment before its first token,
-   * followed by the comment after its semicolon. Most fields have only one of them, or neither.
-   * @param module the name of the module being parsed
-   * @throws {JuteError} if the type, the name or the semicolon is missing
+   * Parses a field: `type name;`. Zoowalk only: the comments above and after it are kept for the generated code.
+   *
    * @lab 05.3
    */
   field(module: string): FieldDeclaration {
@@ -152,13 +143,8 @@ export class RecordParser {
   }
 
   /**
-   * Parses a class: the keyword `class`, a name, and one or more fields in braces. The class is added to `symbols` as
-   * soon as it is complete and no earlier, so its own fields cannot refer to it. Its comment is the one before the
-   * keyword `class`.
-   * @param module the name of the module being parsed
-   * @returns the declaration, whose position is that of its name
-   * @throws {JuteError} if the name is already declared (`symbols.checkNotDeclared`, at the name), if the class has no
-   * fields (at the closing brace), if two fields have the same name (at the second name), or if a token is missing
+   * Parses a class: `class Name { field+ }`.
+   *
    * @lab 05.3
    */
   record(module: string): RecordDeclaration {
@@ -170,6 +156,7 @@ export class RecordParser {
     const fields = this.fields(module, name);
     this.tokens.expect('}', '');
     const record = { name, module, path: this.tokens.path, position, comment: start.commentBefore, fields };
+    // The class comes into scope only now, so its own fields cannot refer to it and a schema has no cycles.
     this.symbols.add(record);
     return record;
   }
@@ -213,18 +200,13 @@ export function fieldType(type: Type): string {
 }
 
 /**
- * Generates the call that writes a field of `record` to `archive`. For fields named a, b, c and d:
+ * Generates the call that writes a field of `record` to `archive`:
  *
- *     a primitive type    archive.writeString(record.a)                         see archiveMethod
- *     a record            ACL.write(archive, record.b)
- *     a vector            archive.writeVector(record.c, writeUstring)           see elementFunction
- *     a map               writeMap(archive, record.d, writeUstring, ACL.write)
+ *     a primitive    archive.writeString(record.a)
+ *     a record       ACL.write(archive, record.b)
+ *     a vector       archive.writeVector(record.c, writeUstring)
+ *     a map          writeMap(archive, record.d, writeUstring, ACL.write)
  *
- * Vectors and maps take a function `(archive, value) => …` that writes one element. For a primitive element, pass the
- * function from elements.ts, and for a record, its own `write`; do not generate a closure for either. Only an element
- * that is itself a vector or a map needs a closure: `(a, value) => …`, whose body is the call that writes `value` to
- * `a`.
- * @returns the call, without a trailing semicolon
  * @lab 05.4
  */
 export function writeField({ name, type }: FieldDeclaration): string {
@@ -248,7 +230,12 @@ function writeValue(type: Type, archive: string, value: string, fieldName?: stri
   }
 }
 
-/** @lab 05.4 helper */
+/**
+ * Generates the function that writes one element. Primitives and records already have one, so only a nested vector or
+ * map needs a closure.
+ *
+ * @lab 05.4 helper
+ */
 function elementWriter(type: Type): string {
   if (type.kind === 'primitive') return elementFunction('write', type.name);
   if (type.kind === 'record') return `${type.record.name}.write`;
@@ -256,13 +243,8 @@ function elementWriter(type: Type): string {
 }
 
 /**
- * Generates the expression that reads a field from `archive`. It is the inverse of `writeField` and has the same four
- * forms:
- *
- *     archive.readString()     ACL.read(archive)     archive.readVector(readUstring)     readMap(archive, readUstring, ACL.read)
- *
- * An element that is itself a vector or a map needs a closure, `(a) => …`. A `Zxid` or `SessionId` field is read as a
- * plain long and cast to its branded type, as in `archive.readLong() as Zxid`; see `brandOf`.
+ * Generates the expression that reads a field from `archive`, the inverse of `writeField`. A `Zxid` or `SessionId` is a
+ * plain long on the wire, so it is cast to its branded type: `archive.readLong() as Zxid`.
  *
  * @lab 05.5
  */

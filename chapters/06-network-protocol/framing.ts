@@ -70,16 +70,15 @@ export class FrameParser {
   }
 
   /**
-   * Finds the next complete frame and advances past it. Its payload is `start` to `end` of `buffer`.
-   *
-   * @returns false if no complete frame is available, in which case no state changes
-   * @throws {FrameLengthError} if the length prefix is negative or greater than `maxFrameBytes`, as soon as the prefix
-   * has arrived
+   * Advances past the next frame, whose payload is then `start` to `end` of `buffer`.
+   * @returns false if the frame has not arrived completely
+   * @throws {FrameLengthError} if the length prefix is negative or greater than `maxFrameBytes`
    * @lab 06.1
    */
   next(): boolean {
     if (this.limit - this.position < LENGTH_BYTES) return false;
     const lengthBytes = this.buffer.readInt32BE(this.position);
+    // Check before waiting for the payload, or a peer could make the parser buffer up to 2 GiB.
     if (lengthBytes < 0 || lengthBytes > this.maxFrameBytes)
       throw new FrameLengthError(lengthBytes, this.maxFrameBytes);
     const start = this.position + LENGTH_BYTES;
@@ -96,19 +95,20 @@ export class FrameParser {
   }
 
   /**
-   * Saves the unread bytes for the next `push`. They must be copied, because the caller owns the chunk. The cost per
-   * byte, in time and in memory allocated, must not grow with the size of a frame, however small its chunks are.
+   * Saves the unread bytes for the next `push`. They are copied, because the caller reuses the chunk's memory.
    *
    * @lab 06.2
    */
   saveRemainder(): void {
     const remainingBytes = this.limit - this.position;
     if (this.buffer === this.pending) {
+      // Move the bytes only after a frame was consumed. Moving them for every chunk would take quadratic time.
       if (this.position > 0) this.pending.copyWithin(0, this.position, this.limit);
       this.pendingBytes = remainingBytes;
     } else if (remainingBytes > 0) {
       this.append(this.buffer, this.position);
     }
+    // One large frame should not leave an idle connection holding a large buffer.
     if (this.pendingBytes === 0 && this.pending.length > MAX_RETAINED_BYTES) this.pending = EMPTY_BUFFER;
     this.buffer = EMPTY_BUFFER;
     this.position = 0;
@@ -116,7 +116,7 @@ export class FrameParser {
   }
 
   /**
-   * Appends a copy of `chunk`, starting at offset `from`, to the buffered bytes.
+   * Appends `chunk`, from offset `from`, to the buffered bytes. Doubling the buffer keeps the total copying linear.
    *
    * @lab 06.2
    */
@@ -133,9 +133,7 @@ export class FrameParser {
 }
 
 /**
- * Writes each step preceded by its header, and then the terminating header. An empty list is just the terminating
- * header.
- *
+ * Writes the steps of a multi, each preceded by its header, and then the terminating header.
  * @param errOf the `err` field of a step's header: -1 in a request, or the step's result code in a reply
  * @param writeStep writes a step's record, which may be empty
  * @lab 06.3
@@ -154,10 +152,9 @@ export function writeSteps<S extends { readonly type: number }>(
 }
 
 /**
- * Reads what `writeSteps` wrote, up to and including the terminating header. Any bytes after it are left unread.
- *
- * @param readStep reads the record of a step of the given type; `previousSteps` are all the steps before it
- * @throws {ArchiveError} if the input ends before the terminating header; errors from `readStep` also propagate
+ * Reads the steps of a multi, up to and including the terminating header.
+ * @param readStep reads the record of a step of the given type
+ * @throws {ArchiveError} if the input ends before the terminating header
  * @lab 06.4
  */
 export function readSteps<S>(
@@ -167,6 +164,7 @@ export function readSteps<S>(
   const steps: S[] = [];
   for (;;) {
     const header = MultiHeader.read(archive);
+    // The type -1 does not identify the end, because in a reply it also marks a failed step.
     if (header.done) return steps;
     steps.push(readStep(header.type, steps));
   }

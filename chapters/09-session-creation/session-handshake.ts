@@ -23,13 +23,10 @@ import { NO_SESSION, type SessionId, sessionId, type Zxid } from '#06-network-pr
 const RESERVED_FOR_CONTAINERS = -0x8000000000000000n;
 
 /**
- * Returns the ID of the first session that a server creates. The ID is a signed 64-bit integer: from the top, 8 bits of
- * server ID, 40 bits of start time, and a 16-bit counter that starts at 0.
- *
- * Two IDs are reserved: `NO_SESSION` and `RESERVED_FOR_CONTAINERS`. If the result would be one of them, the next ID is
- * returned instead.
- *
- * @param startMs Unix time in milliseconds, possibly fractional; the low 40 bits of its integer part are used
+ * Returns the ID of the first session that a server creates: from the top, 8 bits of server ID, 40 bits of start time
+ * and a 16-bit counter. The server ID keeps servers apart without coordination, and the time keeps one server's runs
+ * apart.
+ * @param startMs Unix time in milliseconds (Zoowalk only: Apache uses the monotonic clock)
  * @param serverId 0 to 255
  * @apache server.SessionTrackerImpl#initializeNextSessionId
  * @lab 09.1
@@ -40,8 +37,7 @@ export function firstSessionId(startMs: number, serverId: number): SessionId {
 }
 
 /**
- * Returns the session ID that follows `id`. The top byte always remains the server ID, even when the low 56 bits
- * overflow and wrap around to 0. The two reserved IDs are skipped.
+ * Returns the next session ID. Zoowalk increments only the low 56 bits, so that a carry never changes the server ID.
  *
  * @lab 09.1
  */
@@ -81,22 +77,17 @@ export interface SessionHistory {
 }
 
 /**
- * Returns the first session ID to use after a start. The clock may have been set back, either before this start or
- * during an earlier run. The result is the `firstSessionId` of the earliest millisecond that is not before the current
- * one and is after the latest transaction, provided that this is higher than every ID that this server is known to have
- * issued, whether the session is open or closed. Otherwise it may be any of this server's IDs that is higher than them.
- *
- * IDs issued by other servers do not affect the result. The history may contain as many sessions as the ensemble has
- * clients.
- *
+ * Returns the first session ID to use after a start. Zoowalk only: the wall clock may have been set back, so the ID
+ * starts after the latest transaction's time, and above every ID that this server is known to have issued.
  * @param nowMs Unix time in milliseconds
- * @param serverId 0 to 255
  * @lab 09.2
  */
 export function firstSessionIdAfter(history: SessionHistory, nowMs: number, serverId: number): SessionId {
   let first = firstSessionId(Math.max(nowMs, history.lastTimeMs + 1), serverId);
+  // If the clock went back during an earlier run, that run's IDs are ahead of its transactions' times.
   const last = history.lastSessions.get(serverId);
   if (last !== undefined && last >= first) first = nextSessionId(last);
+  // An open session can outlive the log that recorded its creation.
   for (const id of history.sessionTimeoutsMs.keys()) {
     if (serverIdOf(id) === serverId && id >= first) first = nextSessionId(id);
   }
@@ -114,15 +105,9 @@ const INCREMENT = 0xbn;
 const STATE_BITS = 48;
 
 /**
- * Returns a session's 16-byte password. It is derived from the session ID, so every server can compute it without
- * communication. It prevents accidental session takeover, not deliberate attacks: anyone who knows the ID can compute
- * it.
- *
- * The password consists of the first four 32-bit values from a `java.util.Random` seeded with the session ID xor
- * `SESSION_SALT`. That generator has a state of `STATE_BITS` bits. The initial state is the seed xor `MULTIPLIER`,
- * truncated to its low `STATE_BITS` bits. To produce a value, the state is updated to state × `MULTIPLIER` +
- * `INCREMENT` and truncated again; the value is the upper 32 of its 48 bits. Each value is written in little-endian
- * byte order.
+ * Returns a session's password: the first 16 bytes from a `java.util.Random` seeded with the session ID xor
+ * `SESSION_SALT`. Every server can compute it without communication, but so can anyone else who knows the ID, so it
+ * only prevents a client from taking over a session by accident.
  *
  * @apache server.ZooKeeperServer#generatePasswd
  * @lab 09.3
@@ -132,16 +117,15 @@ export function sessionPassword(id: SessionId): Buffer {
   let state = BigInt.asUintN(STATE_BITS, id ^ SESSION_SALT ^ MULTIPLIER);
   for (let offset = 0; offset < SESSION_PASSWORD_BYTES; offset += 4) {
     state = BigInt.asUintN(STATE_BITS, state * MULTIPLIER + INCREMENT);
+    // Like Random.nextBytes, take the upper 32 bits of each state, low byte first.
     password.writeUInt32LE(Number(state >> 16n), offset);
   }
   return password;
 }
 
 /**
- * Returns whether `password` is exactly the session's password, with no bytes missing or added. Session ID 0 means "no
- * session" and has no valid password.
+ * Returns whether a client sent the session's password. Session ID 0 means "no session" and has no valid password.
  *
- * @param password as sent by the client: any length, or null if it sent none
  * @lab 09.3
  */
 export function isSessionPassword(id: SessionId, password: Buffer | null): boolean {
@@ -180,8 +164,7 @@ export type HandshakeDecision<S extends KnownSession> =
   | { readonly kind: 'resumed'; readonly session: S; readonly timeoutMs: number };
 
 /**
- * Returns the session timeout: the requested value, limited to the range from the server's minimum to its maximum. A
- * client may request any value, including 0 and negative numbers.
+ * Returns the session timeout: the requested value, clamped to the server's minimum and maximum.
  *
  * @lab 09.4
  */
@@ -193,18 +176,9 @@ export function negotiatedTimeoutMs(
 }
 
 /**
- * Decides how to handle a ConnectRequest, without side effects.
+ * Decides how to handle a ConnectRequest, without side effects. A server that is in no position to answer sends the
+ * client elsewhere. Otherwise, the client gets a new session, resumes its own, or learns that it has expired.
  *
- * A client without a session gets a new one. A client that asks for a session resumes it if the server knows it, it is
- * not closing, and the password is correct; otherwise the session is reported as expired. The timeout is always
- * negotiated from this request.
- *
- * None of these answers may come from a server that is unfit to give it, which sends the client elsewhere instead:
- * - A server is behind if it has not applied a transaction that the client has seen.
- * - A read-only server can serve only clients that accept read-only mode (`request.readOnly`), and cannot tell whether
- *   any existing session is still open. If both reasons apply, it gives this one.
- *
- * @param request as sent by the client: its fields may hold any value
  * @lab 09.4
  */
 export function decideHandshake<S extends KnownSession>(
@@ -212,15 +186,17 @@ export function decideHandshake<S extends KnownSession>(
   server: HandshakeServer<S>,
 ): HandshakeDecision<S> {
   const isReconnect = request.sessionId !== NO_SESSION;
+  // Without a quorum, a server can neither serve writes nor tell whether a session is still open.
   if (server.isReadOnly && (!request.readOnly || isReconnect)) {
     return { kind: 'ask elsewhere', because: 'server is read-only' };
   }
-  // Checked before the session: a server that is behind could wrongly report a recent session as expired.
+  // A server that is behind would show the client older data, and could report a recent session as expired.
   if (request.lastZxidSeen > server.lastZxid) return { kind: 'ask elsewhere', because: 'server is behind' };
   const timeoutMs = negotiatedTimeoutMs(request.timeOut, server);
   if (!isReconnect) return { kind: 'new', timeoutMs };
   const session = server.session(request.sessionId);
   const isPasswordValid = isSessionPassword(request.sessionId, request.passwd);
+  // A closing session is about to lose its ephemeral nodes, so it is too late to resume it.
   if (!session || session.isClosing || !isPasswordValid) return { kind: 'expired' };
   return { kind: 'resumed', session, timeoutMs };
 }
@@ -228,12 +204,9 @@ export function decideHandshake<S extends KnownSession>(
 // ------------------------------------------------------------------------------------------ the response
 
 /**
- * Builds the ConnectResponse. (A client that is sent elsewhere gets none.) The protocol version is 0, and the response
- * carries the session's ID, password and timeout. For an expired session all three are zero, with 16 zero bytes as the
- * password; the client recognizes expiry by the timeout of 0.
- *
+ * Builds the ConnectResponse. It has no error code, so an expired session is reported by a timeout of 0, along with an
+ * ID and a password of zeros.
  * @param session the new or resumed session, or null if it has expired
- * @param isReadOnly whether this server serves only reads
  * @apache server.ZooKeeperServer#finishSessionInit
  * @lab 09.5
  */

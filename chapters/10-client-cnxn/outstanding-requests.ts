@@ -69,8 +69,8 @@ export class OutstandingRequests {
   }
 
   /**
-   * Sends as many queued requests as it can, in call order, without waiting for replies. It never passes one to a
-   * congested socket, and never sends a request that its caller has canceled.
+   * Sends the queued requests in call order, without waiting for replies. Zoowalk only: it skips canceled requests, and
+   * stops while the socket is congested, which leaves the rest where their outcome is certain if the connection breaks.
    *
    * @lab 10.1
    */
@@ -82,11 +82,8 @@ export class OutstandingRequests {
   }
 
   /**
-   * Sends one request under the xid that follows `this.xid` (see `nextXid`). From then on the request is in flight
-   * until it gets its reply or fails, even if its caller cancels it.
-   *
-   * If the socket throws, nothing was sent: the caller passed an argument that cannot be serialized, such as an invalid
-   * number. That call fails with the thrown error, and other calls are unaffected.
+   * Sends one request under the next xid. It then stays in `sent` even if its caller cancels it, because the server
+   * will still reply.
    *
    * @lab 10.1
    */
@@ -96,6 +93,7 @@ export class OutstandingRequests {
     try {
       socket.send(packet);
     } catch (error) {
+      // An argument could not be serialized. Nothing was sent and no reply will come, so only this call fails.
       packet.failWith(error instanceof Error ? error : new Error(String(error)));
       this.deliveries.settle(packet);
       return;
@@ -104,13 +102,10 @@ export class OutstandingRequests {
   }
 
   /**
-   * Processes a reply, and gives the caller its result through `deliveries`. A correct server replies to every request,
-   * in request order. `lastZxidSeen` reflects every accepted reply that carries a zxid, whatever its result.
-   * @param header a `zxid` of 0 or less means that the reply carries no zxid
+   * Completes the oldest in-flight request. The server replies in request order, so the xid serves only as a check.
    * @returns the request that the reply belongs to
-   * @throws {ProtocolError} if a correct server could not have sent this reply next
-   * @throws {ArchiveError} if the reply cannot be deserialized. After either error, no state has changed, and the
-   * client closes the connection.
+   * @throws {ProtocolError} if the xid is not that of the oldest request
+   * @throws {ArchiveError} if the reply cannot be deserialized
    * @lab 10.2
    */
   receive(header: ReplyHeader, archive: BinaryInputArchive): Packet {
@@ -119,7 +114,9 @@ export class OutstandingRequests {
       const expected = packet ? `expected xid ${packet.xid}` : 'no request is outstanding';
       throw new ProtocolError(`received a reply with xid ${header.xid}, but ${expected}`);
     }
+    // Decode first. If that throws, the request is still in flight, and fails when the client closes the connection.
     packet.receive(header.err, archive, this.watches);
+    // A zxid of 0 or less means that the reply carries none.
     if (header.zxid > NO_ZXID) this.lastZxidSeen = header.zxid;
     this.sent.shift();
     this.deliveries.settle(packet);
@@ -127,8 +124,8 @@ export class OutstandingRequests {
   }
 
   /**
-   * Handles the loss of the connection or the session, after which no more replies will arrive. Every call that has no
-   * reply yet fails with `code`, in call order, and none of them is sent on a later connection.
+   * Fails every call that has no reply yet, in call order, after the loss of the connection or the session. The unsent
+   * ones fail too, so that none of them runs on the next connection after an earlier call that may have been lost.
    *
    * @lab 10.3
    */
@@ -155,17 +152,10 @@ export class OutstandingRequests {
   }
 
   /**
-   * Restores the watches on a new connection. The requests from `setWatchesBatches` must all be sent before any queued
-   * request, even if they congest the socket. They are in flight like any others: they have xids, and their replies go
-   * through `receive`. The server handles each by setting its watches, and by firing those on nodes that changed after
-   * the zxid in the request.
+   * Sets the watches again on a new connection, ahead of any queued request. Each SetWatches request carries the zxid
+   * up to which the client has received its events, and the server fires the watches on nodes that have changed since.
    *
-   * No change may be missed, however often the connection is lost, and at whatever moment. A reply with zxid z shows
-   * that the client has received the events up to z, but only for the watches that the server had by then set on that
-   * connection.
-   *
-   * Nor may old changes fire watches needlessly. The zxid is never lower than `lastZxidSeen` was at the end of the last
-   * connection that had no SetWatches request left unanswered.
+   * Zoowalk only: after an interrupted restore, the next one starts from the same zxid, so that no change is missed.
    *
    * @lab 10.4
    */

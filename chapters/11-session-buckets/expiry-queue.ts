@@ -30,11 +30,9 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Returns the bucket for a time: the end of the interval that contains it. An interval includes its start and
-   * excludes its end, so the bucket is always strictly later than the time, and no element expires early.
+   * Rounds a time up to the next multiple of the interval. A time on a boundary goes to the following one, so a bucket
+   * is always strictly later than the deadlines in it, and no element expires early.
    *
-   * @param timeMs monotonic milliseconds, possibly fractional, and large because a server runs for months
-   * @returns a multiple of the interval
    * @apache server.ExpiryQueue#roundToNextInterval
    * @lab 11.1
    */
@@ -43,13 +41,9 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Adds the element, or moves it, so that it expires `timeoutMs` from now. That may be earlier than before if the
-   * timeout has become shorter. This is called for every request and ping of every client, so its cost must not depend
-   * on the number of elements.
-   *
-   * @param timeoutMs 0 or more, so the target bucket has not been polled yet
-   * @param nowMs monotonic milliseconds, so never earlier than the time of a previous poll
-   * @returns false if it is too late: `expireDue` has taken the element from its bucket and is about to report it
+   * Adds the element, or moves it, so that it expires `timeoutMs` from now. This runs for every request and ping, but a
+   * busy client changes buckets only once per interval, so most calls end after one lookup.
+   * @returns false if it is too late, because `expireDue` is about to report the element (Zoowalk only)
    * @apache server.ExpiryQueue#update
    * @lab 11.2
    */
@@ -67,8 +61,7 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Removes the element, so that it will not expire. Other elements in its bucket are unaffected. Does nothing if the
-   * element is not in the queue.
+   * Removes the element, if it is in the queue, so that it will not expire.
    *
    * @apache server.ExpiryQueue#remove
    * @lab 11.3
@@ -84,10 +77,8 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Returns how long the caller may sleep.
+   * Returns how long the caller may sleep until the next bucket is due, or 0 if it already is.
    *
-   * @param nowMs monotonic milliseconds; the caller may have overslept
-   * @returns milliseconds until `poll` may return elements; 0 if it may do so now, and never negative
    * @apache server.ExpiryQueue#getWaitTime
    * @lab 11.4
    */
@@ -96,17 +87,15 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Removes the next bucket if it is due. After a clock jump several buckets may be due: each call removes one, and
-   * `waitMs` returns 0 until all of them have been removed.
+   * Removes the next bucket if it is due, and returns its elements. A caller that wakes up late calls it repeatedly.
    *
-   * @param nowMs monotonic milliseconds; it may be earlier than the latest `update`, if the caller holds buckets back
-   * @returns the bucket's elements, which are no longer in the queue
    * @apache server.ExpiryQueue#poll
    * @lab 11.4
    */
   poll(nowMs: number): E[] {
     if (nowMs < this.nextBucketMs) return [];
     const bucketMs = this.nextBucketMs;
+    // Jumping to the current time instead could skip a bucket, whose elements would then never expire.
     this.nextBucketMs += this.intervalMs;
     const bucket = this.buckets.get(bucketMs);
     if (!bucket) return [];
@@ -116,15 +105,11 @@ export class ExpiryQueue<E> {
   }
 
   /**
-   * Expires all due elements, bucket by bucket and earliest first, however far the clock has jumped.
+   * Expires all due buckets, earliest first, and calls `onExpired` for each element.
    *
-   * A bucket expires atomically: from that moment, `update` cannot renew the elements that are waiting to be reported,
-   * and returns false for them. However, `onExpired` may call `remove` for any element, because one expiry may cause
-   * another element to be closed. An element that is removed before its turn is not reported. By the time `onExpired`
-   * is called for an element, the queue no longer holds any record of it.
+   * A bucket expires as a whole, but the callback may call back into the queue. The elements therefore wait their turn
+   * in `expiring`, where `update` can no longer renew them, but `remove` can still keep them from being reported.
    *
-   * @param nowMs monotonic milliseconds, as for `poll`
-   * @param onExpired called once for each expired element; it may call `update` and `remove`
    * @lab 11.5
    */
   expireDue(nowMs: number, onExpired: (element: E) => void): void {

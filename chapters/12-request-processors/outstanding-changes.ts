@@ -40,15 +40,15 @@ export class OutstandingChanges {
   }
 
   /**
-   * Returns the node as it will be once every change recorded so far has been applied to the tree. The caller does not
-   * modify the result; `nextRecord` makes a modifiable copy.
-   *
-   * @returns undefined if the node will not exist, including when an outstanding transaction deletes it
+   * Returns the node as it will be once all outstanding transactions have been applied: its newest record if it has
+   * one, and otherwise its state in the tree.
+   * @returns undefined if the node will not exist
    * @apache server.PrepRequestProcessor#getRecordForPath
    * @lab 12.1
    */
   find(path: string): Readonly<ChangeRecord> | undefined {
     const record = this.newest.get(path);
+    // A delete leaves a record too, which hides the node that is still in the tree.
     if (record !== undefined) return record.exists ? record : undefined;
     const node = this.tree.get(path);
     return node === undefined ? undefined : recordFromTree(this.tree, node);
@@ -62,8 +62,7 @@ export class OutstandingChanges {
   }
 
   /**
-   * Records a change made by the request being prepared. `find` returns this record until a newer one is added for the
-   * path or the transaction is applied to the tree.
+   * Records a change made by the request being prepared, and saves the record that it displaces for a rollback.
    *
    * @lab 12.1
    */
@@ -74,18 +73,14 @@ export class OutstandingChanges {
   }
 
   /**
-   * Records that a child of the node is created (1) or deleted (-1). The `cversion` counts only creations, because the
-   * next sequence number is derived from it. It is a signed 32-bit integer and wraps around. In both cases, `pzxid`
-   * becomes this transaction's zxid.
-   *
-   * A multi may create many children of one node. A transaction may modify its own record of the parent in place,
-   * because all its records are kept or rolled back together. It must never modify a record of an earlier transaction.
-   * `digestAfter` finds a node's earlier state through `previous`, which `nextRecord` sets.
-   *
+   * Records that a child of the node is created (1) or deleted (-1). The `cversion` counts only creates, because it is
+   * also the next sequence number.
    * @param parent as returned by `require`
    * @lab 12.1
    */
   addToChildCount(parent: Readonly<ChangeRecord>, zxid: Zxid, difference: 1 | -1): void {
+    // A multi may create many children of one node. It can reuse its own record of the parent, because its records are
+    // rolled back together. A record of an earlier transaction has to survive that rollback, so it is copied.
     const isSameTxn = parent.zxid === zxid;
     const record = isSameTxn ? (parent as ChangeRecord) : nextRecord(parent, zxid);
     record.childCount += difference;
@@ -95,13 +90,10 @@ export class OutstandingChanges {
   }
 
   /**
-   * Prepares one request atomically. If `prepare` throws a KeeperException, all records that it added are rolled back,
-   * so that the next request sees the same state as if this one had never been made. Whether it succeeds or fails,
-   * the cost must not depend on the number of outstanding transactions.
-   *
+   * Prepares one request atomically. If the request is rejected, its records are rolled back, so that later requests
+   * are not validated against changes that will never happen.
    * @param prepare validates the request, adds its records and returns its transaction
-   * @returns the transaction from `prepare` or, if it throws a KeeperException, an `error` transaction with that code
-   * @throws any other error that `prepare` throws
+   * @returns that transaction or, if `prepare` throws a KeeperException, an `error` transaction with its code
    * @apache server.PrepRequestProcessor#pRequest
    * @lab 12.2
    */
@@ -118,15 +110,10 @@ export class OutstandingChanges {
   }
 
   /**
-   * Prepares the steps of a multi atomically. It is called from within `decide`. Each step sees the changes of the
-   * steps before it. If a step throws a KeeperException, the records of all steps are rolled back and the remaining
-   * steps are not prepared. The caller may still reject the whole request afterward.
-   *
+   * Prepares the steps of a multi, from within `decide`. Each step sees the records of the steps before it. If one is
+   * rejected, the records of all steps are rolled back, and the remaining steps are not attempted.
    * @param prepare validates one step, adds its records and returns its transaction
-   * @returns one transaction per step. A failed step gets an `error` transaction with its code. The steps before it
-   * keep their transactions (a multi that contains an error is never applied), and the steps after it get an `error`
-   * transaction with RuntimeInconsistency
-   * @throws any other error that `prepare` throws
+   * @returns one transaction per step
    * @apache server.PrepRequestProcessor#rollbackPendingChanges
    * @lab 12.3
    */
@@ -138,6 +125,7 @@ export class OutstandingChanges {
       } catch (error) {
         if (!(error instanceof KeeperException)) throw error;
         this.rollback();
+        // The earlier steps keep their transactions, because a multi that contains an error is never applied.
         bodies.push(errorTxn(error.code));
         while (bodies.length < steps.length) bodies.push(errorTxn(ErrorCode.RuntimeInconsistency));
         break;
@@ -147,10 +135,7 @@ export class OutstandingChanges {
   }
 
   /**
-   * Releases the records of all transactions up to and including `zxid`, which have been applied to the tree. The
-   * changes of later transactions remain visible. This is called for every transaction, so its amortized cost must not
-   * depend on the number of outstanding transactions. Memory use must not grow with the number of completed
-   * transactions, even if there are always some outstanding.
+   * Releases the records of all transactions up to and including `zxid`, whose changes are now in the tree.
    *
    * @apache server.FinalRequestProcessor#processRequest
    * @lab 12.4
@@ -160,22 +145,23 @@ export class OutstandingChanges {
       const record = this.records[this.head] as ChangeRecord;
       if (record.zxid > zxid) break;
       this.head++;
+      // If a later transaction has changed the same node, its record stays visible.
       if (this.newest.get(record.path) === record) this.newest.delete(record.path);
     }
     if (this.head === this.records.length) {
       this.records.length = 0;
       this.head = 0;
     } else if (this.head >= 4096) {
+      // Under constant load the list never empties, so drop the released records in batches.
       this.records = this.records.slice(this.head);
       this.head = 0;
     }
   }
 
   /**
-   * Returns the ephemeral nodes that a session will own after all outstanding transactions are applied. These are the
-   * nodes to delete when the session closes.
+   * Returns the ephemeral nodes to delete when a session closes. The close is applied after the outstanding
+   * transactions, so their creates and deletes are replayed over the tree's list.
    *
-   * @returns paths without duplicates, in any order
    * @apache server.PrepRequestProcessor#pRequest2Txn
    * @lab 12.5
    */
@@ -229,7 +215,7 @@ export class OutstandingChanges {
   }
 
   /**
-   * Removes the records added since `decide` was called.
+   * Removes the records added since `decide` was called, newest first, and restores those that they displaced.
    *
    * @lab 12.2 helper
    */

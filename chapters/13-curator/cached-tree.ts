@@ -61,16 +61,13 @@ export class CachedTree {
   }
 
   /**
-   * Applies the result of a read: `node` is the current state of `path`. The emitted changes must tell a subscriber
-   * what happened: a write is a change even if the data is the same, and a node that was deleted and recreated is a
-   * different node, with none of the old one's descendants. `stat.czxid` is the zxid that created a node, and
-   * `stat.mzxid` the one that last wrote its data.
-   *
-   * A node other than the root is ignored if its parent is not cached.
+   * Applies the result of a read, and emits the change, if there is one. It compares zxids instead of data: a new
+   * `mzxid` means that the node was written, and a new `czxid` that it was deleted and created again.
    *
    * @lab 13.1
    */
   put(path: string, node: CachedNode): void {
+    // The node will be found again when its parent is listed.
     if (path !== this.root && !this.nodes.has(parentOf(path))) return;
     const before = this.nodes.get(path);
     if (before?.stat.czxid === node.stat.czxid) {
@@ -79,14 +76,14 @@ export class CachedTree {
       this.emit({ type: 'changed', path, node, before });
       return;
     }
+    // Zoowalk only: a recreated node is reported as removed, with the old node's descendants, and then as added.
     if (before) this.remove(path);
     this.insert(path, node);
     this.emit({ type: 'added', path, node });
   }
 
   /**
-   * Removes a node and all of its descendants, if it is cached. Emits a change for each, in an order in which the
-   * server could have deleted them.
+   * Removes a node and its descendants. Children go before their parent, as they did on the server.
    *
    * @lab 13.2
    */
@@ -99,19 +96,14 @@ export class CachedTree {
   }
 
   /**
-   * Handles a watch event, without reading anything. A deleted node leaves the cache immediately. Whatever else may
-   * have changed must be found by the next `refresh`, which the caller starts only if `hasDirtyPaths` is true.
-   *
-   * `NodeCreated`, `NodeDataChanged` and `NodeDeleted` name the node itself. Old servers report a new child only with
-   * `NodeChildrenChanged` on its parent. For an event of any other type, the node at `path` may have changed.
-   *
-   * `path` is null when there is a new connection, including the first. Any number of events may have been missed
-   * before it, for any path in the subtree.
+   * Handles a watch event. A deleted node leaves the cache immediately, and any other event marks its path dirty for
+   * the next `refresh`.
    *
    * @lab 13.3
    */
   onEvent({ type, path }: WatchedEvent): void {
     if (path === null) {
+      // There is a new connection, and any event may have been missed before it.
       for (const cachedPath of [this.root, ...this.nodes.keys()]) {
         this.dirty.add(cachedPath);
         this.needsListing.add(cachedPath);
@@ -120,31 +112,28 @@ export class CachedTree {
       this.remove(path);
     } else {
       this.dirty.add(path);
+      // Old servers have no recursive watches, and report a new child only through its parent.
       if (type === 'NodeChildrenChanged') this.needsListing.add(path);
     }
   }
 
   /**
-   * Brings the paths that are dirty now up to date. Events keep arriving meanwhile; the paths that they make dirty are
-   * left for the next call, which never overlaps this one. The read of a dirty path is issued before those of its dirty
-   * descendants, so that a new node is never attached to a stale parent.
+   * Rereads the dirty paths, and any new nodes below them. The reads are pipelined, so the number of round trips
+   * depends on the depth of the tree and not on its width. The caller runs one refresh at a time.
    *
-   * Two costs matter: the number of requests, and the number of sequential round trips, which may grow with the depth
-   * of the tree but not with its width.
-   * @returns a promise that resolves when the dirty paths, and all nodes discovered below them, have been read
    * @lab 13.4
    */
   async refresh(): Promise<void> {
-    // Sorting puts parents first. Clearing before the reads keeps the marks of events that arrive during them.
+    // Sorting puts parents first, so that a new node is never attached to a stale parent. Clearing before the reads
+    // keeps the marks of events that arrive during them.
     const paths = [...this.dirty].sort();
     this.dirty.clear();
     await Promise.all(paths.map((path) => this.refreshPath(path)));
   }
 
   /**
-   * Brings one path up to date, and caches any nodes below it that no event will announce. Any request may go
-   * unanswered, even without a reconnect. That removes nothing from the cache, and a later `refresh` must make up for
-   * it.
+   * Rereads one node and, if it may have uncached children, lists and reads those too. A request that gets no reply
+   * says nothing about the node, so the path becomes dirty again and the cache keeps what it has.
    *
    * @lab 13.4
    */

@@ -56,9 +56,7 @@ export function sequenceNumberOf(name: string, lockName: string): number | null 
 }
 
 /**
- * Returns the contenders in the order in which they joined the queue. Two with the same sequence number may come in
- * either order.
- * @param names all children of a directory, unsorted
+ * Returns the contenders in the order in which they joined the queue. Sorting by name would order them by UUID.
  * @param lockNames the lock names that identify contenders. Any other node is omitted.
  * @lab 21.1
  */
@@ -67,11 +65,9 @@ export function sortBySequence(names: readonly string[], lockNames: readonly str
 }
 
 /**
- * Returns the one node to wait for: the last contender that joined the queue before sequence number `number`.
- * @param number the waiter's sequence number, or null if it has none, in which case the result is unspecified
- * @param lockNames the lock names of the contenders that can block the waiter. The waiter's own node may have another
- * lock name.
- * @returns null if there is no such contender
+ * Returns the node to wait for: the last contender with a sequence number below `number`, or null if there is none.
+ * That is not always `number - 1`, because contenders that leave the queue leave gaps.
+ * @param lockNames the lock names of the contenders that can block the waiter, such as only the writers for a reader
  * @lab 21.1
  */
 export function findPredecessor(
@@ -117,18 +113,11 @@ export class LockNode {
   }
 
   /**
-   * Waits until this contender holds the lock, and records that in `isHeld`.
-   *
-   * - Safety: it acquires the lock only while the client's status is `connected`, its node is in the queue, and
-   *   `lockSpec.blocker` finds no blocker there.
-   * - Liveness: once all of that is true, it does acquire the lock. Other clients may delete or write to any node at
-   *   any moment, and a connection loss costs the contender neither an error nor its position.
-   * - Cost: it sends no requests while nothing changes, and only a few after a change, however long the queue is. Unless
-   *   `lockSpec.watchesAllChildren` is set, it is not notified of any other contender than its blocker.
-   * @returns true once the lock is held, or false as soon as another client has deleted this contender's node
-   * @throws the reason of `signal` or an `AbortError`, as soon as it is aborted, even while the client is disconnected
-   * @throws {OperationError} SessionExpired; NoAuth if the server refuses a read; or NoNode, as an alternative to false,
-   * if the directory is gone too
+   * Waits until no other contender blocks this one. It lists the queue again after every wakeup, because a predecessor
+   * that disappears may have given up or crashed without ever holding the lock.
+   * @returns true once the lock is held, or false if another client has deleted this contender's node
+   * @throws the reason of `signal` or an `AbortError`, if it is aborted
+   * @throws {OperationError} SessionExpired, NoAuth, or NoNode if the directory is gone
    * @lab 21.2
    */
   async waitUntilAcquired(signal: AbortSignal): Promise<boolean> {
@@ -147,6 +136,7 @@ export class LockNode {
         if (!names.includes(ownName)) return false;
         const blocker = lockSpec.blocker(names, ownName);
         if (blocker !== null) await this.waitForPredecessor(blocker, wakeup, signal);
+        // Zoowalk only: the list may come from a read-only server, which would not know that the session has expired.
         else if (client.status !== 'connected') await client.until('connected', { signal });
         else {
           this.isHeld = true;
@@ -177,7 +167,7 @@ export class LockNode {
     }
   }
 
-  /** Lists the directory's children. Also sets a watch on this contender's node if it has none, pipelined in the same round trip. */
+  /** Lists the directory's children and, in the same round trip, sets a watch on this contender's node if needed. */
   private async listContenders(signal: AbortSignal): Promise<string[]> {
     const [, { children }] = await Promise.all([
       this.watchOwnNode(signal),
@@ -223,8 +213,8 @@ export class LockNode {
   }
 
   /**
-   * The fencing token: a number that is higher for every later holder of the lock, on any machine and whatever has
-   * happened to the directory or the ensemble in between.
+   * The fencing token (Zoowalk only): the zxid that created this node. Contenders acquire the lock in order of
+   * creation, and unlike sequence numbers, zxids keep increasing when the directory is deleted and created again.
    *
    * @lab 21.3
    */
@@ -233,9 +223,8 @@ export class LockNode {
   }
 
   /**
-   * Tells the holder to stop. It is aborted, for good, at the first sign that this client's session may expire, before its
-   * release lets another client acquire the lock, and when the node is deleted. What happened while the contender was waiting
-   * does not count. The getter's result must be up to date even for the first code that runs after a long process pause.
+   * Tells the holder to stop (Zoowalk only). It is aborted when the connection or the session is lost, the node is
+   * deleted or the lock is released, and stays aborted even if the client reconnects.
    *
    * @lab 21.3
    */
@@ -246,8 +235,8 @@ export class LockNode {
   }
 
   /**
-   * Receives the client's status after each change. A holder that saved `signal` earlier, and a contender that is
-   * waiting, must both find out if the session is in danger or has ended.
+   * Warns the holder, or wakes the waiter, as soon as the connection is lost. Waiting for the expiry would be too late,
+   * because a disconnected client may learn of it only after another client has acquired the lock.
    *
    * @lab 21.3
    */
@@ -258,18 +247,19 @@ export class LockNode {
   }
 
   /**
-   * Releases the lock or leaves the queue, so that the next contender can proceed. Neither a connection loss nor the
-   * end of the session is an error.
-   * @returns a promise that resolves once the node is gone, either deleted or removed with its session
+   * Releases the lock or leaves the queue by deleting the node. The delete is retried across connection losses, because
+   * a node that stayed behind would block the queue for as long as the session lives.
    * @throws {OperationError} if the server refuses to delete the node
    * @lab 21.4
    */
   async release(): Promise<void> {
     this.unsubscribe();
+    // Stop the work under the lock before the delete lets the next holder start.
     this.invalidate(ErrorCode.NoNode, 'the lock was released');
     try {
       await guaranteedDelete(this.client, this.path);
     } catch (error) {
+      // If the session has ended, the node goes away with it.
       if (this.client.status !== 'lost') throw error;
     }
   }
@@ -282,11 +272,10 @@ export class LockNode {
 }
 
 /**
- * Joins the queue and waits until the lock is acquired. If another client deletes the contender's node before then,
- * rejoins at the back of the queue. It may wait for that node's `release` first, even if `signal` is aborted meanwhile.
- * @returns the node that holds the lock, which the caller must release
- * @throws whatever `createContenderNode` or `waitUntilAcquired` throws, without waiting for a lost connection to come
- * back. The contender's node must still leave the queue as soon as that is possible.
+ * Joins the queue and waits until the lock is acquired. If another client deletes the contender's node before then, it
+ * rejoins at the back of the queue.
+ * @returns the node that holds the lock, for the caller to release
+ * @throws any error from `createContenderNode` or `waitUntilAcquired`
  * @lab 21.4
  */
 export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal: AbortSignal): Promise<LockNode> {
@@ -296,6 +285,7 @@ export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal:
       if (await lockNode.waitUntilAcquired(signal)) return lockNode;
       lockNode.releaseInBackground();
     } catch (error) {
+      // The client may be disconnected, and a caller that has given up should not wait for it to reconnect.
       lockNode.releaseInBackground();
       throw error;
     }
@@ -303,10 +293,9 @@ export async function acquireLock(client: ZooKeeper, lockSpec: LockSpec, signal:
 }
 
 /**
- * Adds exactly one node to the back of the queue, whenever connections break. It has the name and data from `lockSpec`,
- * and does not outlive the session. A missing directory is created as a container node, which the server may delete at
- * any moment while it is empty.
- * @throws as `waitUntilAcquired` does if `signal` is aborted, and then leaves no node behind
+ * Adds an ephemeral sequential node to the back of the queue. The create is protected, because a blind retry after a
+ * connection loss could add a second node, which would block the queue for as long as the session lives.
+ * @throws the reason of `signal` or an `AbortError`, if it is aborted
  * @throws {OperationError} SessionExpired, or the error with which the server refuses the node
  * @lab 21.4
  */
@@ -323,6 +312,7 @@ export async function createContenderNode(
     } catch (error) {
       if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
     }
+    // The server may delete the empty container again before the next create, hence the loop.
     await withRetry(client, () => client.ensurePath(directory, { mode: CreateMode.container, signal }), signal);
   }
 }

@@ -39,12 +39,8 @@ export class IdBlockAllocator {
   }
 
   /**
-   * Reserves a block of `blockSize` IDs. The block starts right after the high-water mark in the node, or at `min` if
-   * that is higher. Afterward the node holds the block's last ID. Creates the node if it does not exist.
-   *
-   * Other clients may be reserving concurrently, and no ID may end up in two blocks. `allocate` can be called at any
-   * time, and may use a block only once the server has confirmed its reservation. Lost races and connection losses,
-   * however many, are not errors. Without them, a reservation takes only a few requests.
+   * Reserves the next block by advancing the high-water mark with a compare-and-set, and retries if another client was
+   * faster. The block starts right after the mark, or at `min` if that is higher.
    * @returns false, without reserving anything, if the block would start above `max`
    * @throws {OperationError} for errors such as SessionExpired or NoAuth
    * @throws {InvalidArgumentError} if the node's data is not a high-water mark
@@ -58,6 +54,7 @@ export class IdBlockAllocator {
       if (last >= max) return false;
       const end = last + blockSize;
       await client.setData(path, encodeHighWaterMark(end, path), stat.version);
+      // Use the block only once the write is confirmed. If the reply is lost, the retry at worst wastes a block.
       this.blocks.push({ last, end });
       return true;
     };
@@ -73,9 +70,9 @@ export class IdBlockAllocator {
   }
 
   /**
-   * Allocates the lowest reserved ID that is at least `min` and higher than every ID allocated before. `min` may come
-   * from a clock, so it can be far above the previous ID, or below it.
-   * @returns null, without allocating anything, if there is no such ID or it is above `max`
+   * Allocates the next reserved ID, skipping ahead to `min` if that is higher. `min` may come from a clock, and the IDs
+   * keep increasing even if that clock goes back.
+   * @returns null if there is no such ID or it is above `max`
    * @lab 22.2
    */
   allocate(min: number, max = Number.POSITIVE_INFINITY): number | null {
@@ -83,6 +80,7 @@ export class IdBlockAllocator {
       const number = Math.max(block.last + 1, min);
       if (number > block.end) continue;
       if (number > max) return null;
+      // Discard the skipped blocks, so that a lower `min` cannot return to them.
       this.blocks.splice(0, index);
       block.last = number;
       return number;
@@ -91,8 +89,7 @@ export class IdBlockAllocator {
   }
 
   /**
-   * Whether to reserve the next block now, so that no caller has to wait: true if less than half a block of IDs at or
-   * above `min` remains.
+   * Whether less than half a block remains at or above `min`. Reserving the next block that early hides its latency.
    *
    * @lab 22.3
    */
@@ -143,8 +140,7 @@ export class Prefetcher<T> {
   }
 
   /**
-   * Returns the next value, or null if there is none. If the supply is low afterward, a refill must be in
-   * flight. If that refill fails, only the callers that are waiting for it by then see the error.
+   * Returns the next value, or null if there is none, and starts a refill in the background if the supply is low.
    *
    * @lab 22.4
    */
@@ -156,9 +152,7 @@ export class Prefetcher<T> {
   }
 
   /**
-   * Waits until a value is available and returns it. An empty supply needs a refill even if it does not report that it
-   * is low. A refill may add any number of values, and waiting callers may be served in any order. Taking a value has
-   * the same effects as in `tryNext`.
+   * Refills until this caller gets a value. One refill may not be enough, because other callers can use it up first.
    * @param signal aborts this caller's wait. The refill continues for the other callers.
    * @throws the reason of `signal`, or the error from a refill that fails while this caller waits
    * @lab 22.4
@@ -173,9 +167,9 @@ export class Prefetcher<T> {
   }
 
   /**
-   * Ensures that exactly one refill is in flight, which all waiting callers share. `waitForRefill` reads it from
-   * `pendingRefill`. A refill starts only on behalf of a caller, never just because the previous one has settled.
-   * @returns the refill in flight
+   * Starts a refill, or returns the one in flight. Callers share it, because concurrent reservations would conflict
+   * with each other and waste blocks.
+   *
    * @lab 22.4
    */
   private refill(): Promise<unknown> {

@@ -51,24 +51,21 @@ export class InstancePool {
   }
 
   /**
-   * Applies a new list of instances. A member whose instance is missing from the list, or is not `enabled`, is removed.
-   *
-   * An existing member remains the same object and keeps its in-flight count and cooldown, but gets the updated
-   * instance. The exception is a different `registeredMs`, which means that the process has restarted. Like any
-   * instance not seen before, it then becomes a new member with no history.
-   *
-   * An empty list is not trusted, because a registry loses its data more often than a service loses all its instances.
-   * In that case every member is kept until a call to it fails.
+   * Replaces the members with the enabled instances of a new list. An instance that is still listed keeps its in-flight
+   * count and cooldown, or any change to the list would put a dead instance back into rotation.
    *
    * @lab 23.1
    */
   update(instances: readonly ServiceInstance[]): void {
     this.isListEmpty = instances.length === 0;
+    // Zoowalk only: a registry loses its data more often than a service loses all its instances, so an empty list is
+    // not trusted, and each member stays until a call to it fails.
     if (this.isListEmpty) return;
     const members = new Map<string, PoolMember>();
     for (const instance of instances) {
       if (!instance.enabled) continue;
       const existing = this.members.get(instance.id);
+      // A different registration time means that the process has restarted, so its history no longer applies.
       const isSameRegistration = existing?.instance.registeredMs === instance.registeredMs;
       const member = existing && isSameRegistration ? existing : { instance, underWay: 0, downUntilMs: 0 };
       member.instance = instance;
@@ -78,8 +75,8 @@ export class InstancePool {
   }
 
   /**
-   * Picks the member for the next call, with one call to `choose`. A member in cooldown is a candidate only if every
-   * member is in cooldown, because the fault may then be in the caller's own network.
+   * Picks the member for the next call, skipping those in cooldown. Zoowalk only: if every member is in cooldown, all
+   * are candidates, because the fault is then more likely in the caller's own network.
    * @param key the routing key, passed on to `choose`
    * @throws {NoInstanceError} if the pool has no members
    * @lab 23.2
@@ -93,22 +90,15 @@ export class InstancePool {
   }
 
   /**
-   * Calls a member. The call counts toward the member's `underWay` from the moment `run` is called until it settles.
+   * Calls a member, and puts it into cooldown if the call fails. A call to a member that has failed is a probe. Only a
+   * successful probe makes the member healthy again, since a call that began before the failure says nothing about its
+   * present state.
    *
-   * A failure is an error for which `isFailure` is true. Each one leaves the member in cooldown for `restMs` from then.
-   * If the latest list is empty at that time, the member also leaves the pool; no other member does.
-   *
-   * A call to a member that has failed and not yet recovered is a probe. So that no other calls follow before its
-   * result is known, the member is in cooldown for `restMs` from the start of a probe. Only a successful probe makes
-   * the member healthy or shortens its cooldown. If another call failed while that probe was in flight, the evidence
-   * conflicts, and the pool may instead leave the cooldown as it is.
-   *
-   * @returns the result of `run`
-   * @throws the error from `run`
    * @lab 23.3
    */
   async call<T>(member: PoolMember, run: (instance: ServiceInstance) => Promise<T>): Promise<T> {
     const isProbe = member.downUntilMs > 0;
+    // Restart the cooldown, so that no other calls follow the probe before its result is known.
     if (isProbe) this.markDown(member);
     member.underWay++;
     try {
@@ -127,6 +117,7 @@ export class InstancePool {
   private onFailure(member: PoolMember): void {
     this.markDown(member);
     const { id } = member.instance;
+    // The failure confirms the empty list for this member, but not for a newer one with the same ID.
     if (this.isListEmpty && this.members.get(id) === member) this.members.delete(id);
   }
 

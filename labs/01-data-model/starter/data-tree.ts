@@ -1,17 +1,21 @@
 /**
- * The data tree and the operations that transactions perform on it: creating, modifying and deleting nodes, and
- * updating the stat of the node and its parent.
+ * The data tree, which is ZooKeeper's replicated state machine. Every server holds the whole tree of znodes in memory,
+ * and changes it by applying transactions in the order of their IDs, the zxids. A write has already been validated when
+ * it gets here, so the methods below check no permissions or versions. They have two properties:
  *
- * The operations are deterministic. Every value (zxid, time, versions) comes from the transaction, so applying the same
- * transaction to two equal trees yields two equal trees. They are also idempotent, because a fuzzy snapshot may already
- * contain the effects of transactions that are replayed over it. Parts of the tree may then be newer than the
- * transaction; replay brings the rest up to date, and anything that it overwrites is restored by a later transaction.
- * Replay ignores the NoNode and NodeExists errors that this causes.
+ * - They are deterministic. Every value (zxid, time, versions) comes from the transaction, so servers that apply the
+ *   same transactions have the same tree.
+ * - They are idempotent. Recovery loads a snapshot and replays the log over it, but the snapshot is fuzzy: it was
+ *   written while the tree kept changing, so it may already contain some of those transactions. Replay brings the older
+ *   nodes up to date, and anything newer that it overwrites is restored by a later transaction. It ignores the NoNode
+ *   and NodeExists errors along the way.
  *
- * The base class `NodeStore` maps paths to nodes, and sessions to their ephemeral nodes. Nodes share their access control
- * lists (ACLs) through a cache, and hold only an ID. Besides persistent and ephemeral nodes, there are two kinds that the
- * server deletes once they are unused. In a node's stat, the prefixes c, m and p of a zxid stand for the node's creation,
- * its last modification, and the last change to its list of children.
+ * A node's metadata is its stat, in which `czxid` is the zxid of its creation, `mzxid` that of the last change to its
+ * data, and `pzxid` that of the last change to its list of children. A node is persistent, ephemeral (deleted with its
+ * session), or a container or TTL node (deleted once it is unused).
+ *
+ * The base class `NodeStore` maps paths to nodes, and sessions to their ephemeral nodes. Nodes share their access
+ * control lists (ACLs) through a cache, and hold only an ID.
  *
  * @apache server.DataTree
  */

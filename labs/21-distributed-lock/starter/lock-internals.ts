@@ -124,7 +124,7 @@ export class LockNode {
     throw new Error('lab 21.2 is not written yet: LockNode.waitUntilAcquired');
   }
 
-  /** Lists the directory's children. Also sets a watch on this contender's node if it has none, pipelined in the same round trip. */
+  /** Lists the directory's children and, in the same round trip, sets a watch on this contender's node if needed. */
   private async listContenders(signal: AbortSignal): Promise<string[]> {
     const [, { children }] = await Promise.all([
       this.watchOwnNode(signal),
