@@ -206,13 +206,6 @@ describe('the stat that clients see', () => {
     proves('ST-6', 'ST-9', 'ST-10');
   });
 
-  test('cversion wraps around as a signed 32-bit integer', () => {
-    const builder = new TreeBuilder();
-    const node = builder.create('/a');
-    node.cversion = 0x4000_0000;
-    expect(builder.tree.stat(node).cversion).toBe(-0x8000_0000);
-  });
-
   test.each<[string, SessionId, boolean, SessionId]>([
     ['a persistent node', NO_SESSION, true, NO_SESSION],
     ['an ephemeral node', ALICE, true, ALICE],

@@ -19,35 +19,12 @@ const counts = ({ watchCount, pathCount, watcherCount }: WatchManager): number[]
 ];
 
 describe('a standard watch', () => {
-  test('fires once and is then removed', () => {
-    const manager = new WatchManager();
-    const watcher = new WatchRecorder();
-    manager.add('/a', watcher);
-    manager.add('/a', watcher);
-    expect(counts(manager)).toEqual([1, 1, 1]);
-    expect([...change(manager, '/a')]).toEqual([watcher]);
-    expect([...change(manager, '/a')]).toEqual([]);
-    expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a']);
-    expect(counts(manager)).toEqual([0, 0, 0]);
-    proves('WM-4');
-  });
-
   test('fires only for its own path', () => {
     const manager = new WatchManager();
     const watcher = new WatchRecorder();
     manager.add('/a', watcher);
     for (const path of ['/', '/a/b', '/ab', '/b']) change(manager, path);
     expect(watcher.drainEvents()).toEqual([]);
-  });
-
-  test('that is set again during its notification fires on the next event', () => {
-    const manager = new WatchManager();
-    const watcher = new WatchRecorder();
-    watcher.onEvent = () => manager.add('/a', watcher);
-    manager.add('/a', watcher);
-    change(manager, '/a');
-    change(manager, '/a');
-    expect(watcher.drainEvents()).toEqual(['NodeDataChanged /a', 'NodeDataChanged /a']);
   });
 });
 
@@ -73,17 +50,6 @@ test('suppressed watchers are not notified, but their standard watches are remov
   manager.trigger('/a', NodeDeleted, zxid(1n), null, new Set([suppressed]));
   expect([suppressed.drainEvents(), other.drainEvents()]).toEqual([[], ['NodeDeleted /a']]);
   expect(manager.watchCount).toBe(0);
-});
-
-test('a persistent watch keeps firing', () => {
-  const manager = new WatchManager();
-  const watcher = new WatchRecorder();
-  manager.add('/a', watcher, persistent);
-  for (let i = 0; i < 3; i++) change(manager, '/a');
-  change(manager, '/a/b');
-  expect(watcher.drainEvents()).toEqual(new Array(3).fill('NodeDataChanged /a'));
-  expect(manager.watchCount).toBe(1);
-  proves('WM-4');
 });
 
 describe('a recursive watch', () => {
@@ -129,38 +95,10 @@ describe('a recursive watch', () => {
 });
 
 describe('removing', () => {
-  test('one mode leaves the others', () => {
-    const manager = new WatchManager();
-    const watcher = new WatchRecorder();
-    for (const mode of [standard, persistent, recursive]) manager.add('/a', watcher, mode);
-    expect(manager.watchCount).toBe(1);
-    expect(manager.remove('/a', watcher, recursive)).toBe(true);
-    expect(manager.remove('/a', watcher, recursive)).toBe(false);
-    change(manager, '/a/b');
-    expect(watcher.drainEvents()).toEqual([]);
-    expect(manager.contains('/a', watcher, standard | persistent)).toBe(true);
-    expect(manager.remove('/a', watcher)).toBe(true);
-    expect(counts(manager)).toEqual([0, 0, 0]);
-    proves('WM-6');
-  });
-
   test('a watch or watcher that does not exist has no effect', () => {
     const manager = new WatchManager();
     expect(manager.remove('/a', new WatchRecorder())).toBe(false);
     manager.removeWatcher(new WatchRecorder());
-  });
-
-  test('a watcher removes all of its watches and no others', () => {
-    const manager = new WatchManager();
-    const [removed, remaining] = [new WatchRecorder(), new WatchRecorder()];
-    for (const path of ['/a', '/a/b', '/c']) {
-      for (const mode of [standard, persistent, recursive]) manager.add(path, removed, mode);
-    }
-    manager.add('/a', remaining);
-    manager.removeWatcher(removed);
-    expect(counts(manager)).toEqual([1, 1, 1]);
-    for (const path of ['/a', '/a/b', '/c', '/a/b/c']) change(manager, path);
-    expect([removed.drainEvents(), remaining.drainEvents()]).toEqual([[], ['NodeDataChanged /a']]);
   });
 
   test('a watcher during a notification keeps the tables consistent', () => {

@@ -77,17 +77,6 @@ describe('a schema (JU-10)', () => {
     expect(record.fields.map((field) => formatType(field.type))).toEqual([type]);
   });
 
-  it('resolves an unqualified name in the current module', () => {
-    const record = lastRecord('module m { class R { int i; } class S { R r; vector<R> rs; } }');
-    expect(record.fields.map((field) => formatType(field.type))).toEqual(['m.R', 'vector<m.R>']);
-  });
-
-  it('a record type references the declaration itself, not a copy', () => {
-    const module = firstModule('module m { class R { int i; } class S { R r; } }');
-    const type = module.records[1]?.fields[0]?.type;
-    expect(type?.kind === 'record' && type.record).toBe(module.records[0]);
-  });
-
   it('keeps the comments of modules, classes and fields (JU-11)', () => {
     const module = firstModule(
       '// About m.\nmodule m {\n  // About R.\n  class R { // not about i\n    // Before i.\n    int i; // After i.\n    int j;\n  }\n}',

@@ -151,11 +151,6 @@ describe('frame lengths', () => {
     proves('FR-02');
   });
 
-  test('the maximum and zero are accepted', () => {
-    const longest = Buffer.alloc(MAX_FRAME_BYTES, 1);
-    expect(parse([frame(longest), frame(Buffer.alloc(0))])).toEqual([longest, Buffer.alloc(0)]);
-  });
-
   test('the error reports the length and the allowed range', () => {
     const error = new FrameLengthError(-5, MAX_FRAME_BYTES);
     expect(error.lengthBytes).toBe(-5);

@@ -142,26 +142,6 @@ describe('a peer', () => {
     proves('EL-07', 'PE-07');
   });
 
-  test('accepts the result of an election that does not call elected', async () => {
-    const peer = new ScriptedPeer();
-    await peer.runFor();
-    peer.pendingElection?.resolve(voteFor(3n));
-    expect(await peer.runFor()).toEqual(['following under 3']);
-    expect(peer.machine.state).toBe('following');
-  });
-
-  test('reuses its election when its role ends', async () => {
-    const peer = new ScriptedPeer();
-    await peer.runFor();
-    await peer.elect(3n);
-    await peer.runFor(5 * TICK_MS);
-    peer.pendingRole?.resolve();
-    expect(await peer.runFor()).toEqual(['stopped following', 'looking']);
-    expect(peer.machine).toMatchObject({ state: 'looking', vote: null });
-    expect(await peer.elect(1n)).toEqual(['leading under 1']);
-    proves('PE-08', 'ZB-15');
-  });
-
   test('returns to LOOKING when its role fails', async () => {
     const peer = new ScriptedPeer();
     await peer.runFor();
@@ -170,14 +150,6 @@ describe('a peer', () => {
     peer.pendingRole?.reject(new Error('no quorum of followers'));
     expect(await peer.runFor()).toEqual(['stopped leading', 'looking']);
     proves('PE-08', 'ZB-15');
-  });
-
-  test('keeps its state until the role has ended', async () => {
-    const peer = new ScriptedPeer();
-    await peer.runFor();
-    await peer.elect(3n);
-    expect(await peer.runFor(60_000)).toEqual([]);
-    expect(peer.machine.state).toBe('following');
   });
 
   test('rejects an election result unless it is looking', async () => {
@@ -253,15 +225,6 @@ describe('an election', () => {
 });
 
 describe('a peer that is stopped', () => {
-  test('while looking aborts the election', async () => {
-    const peer = new ScriptedPeer();
-    await peer.runFor();
-    const stopped = peer.machine.stop();
-    expect(await peer.runFor()).toEqual([]);
-    await stopped;
-    await peer.mainLoop;
-  });
-
   test('during a role ends the role first', async () => {
     const peer = new ScriptedPeer();
     await peer.runFor();

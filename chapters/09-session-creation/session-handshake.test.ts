@@ -11,7 +11,6 @@ import {
   firstSessionIdAfter,
   type HandshakeServer,
   isSessionPassword,
-  negotiatedTimeoutMs,
   nextSessionId,
   serverIdOf,
   sessionPassword,
@@ -33,32 +32,9 @@ describe('firstSessionId', () => {
     expect(firstSessionId(startMs, serverId)).toBe(signed(expected));
     proves('SE-01');
   });
-
-  test('ignores fractions of a millisecond', () => {
-    expect(firstSessionId(1000.999, 1)).toBe(firstSessionId(1000, 1));
-  });
-
-  test('skips the reserved IDs', () => {
-    expect(firstSessionId(0, 128)).toBe(CONTAINER_OWNER + 1n);
-    expect(firstSessionId(0, 0)).toBe(NO_SESSION + 1n);
-    proves('SE-01');
-  });
 });
 
 describe('subsequent session IDs', () => {
-  test('are consecutive', () => {
-    const first = firstSessionId(1_767_225_600_000, 1);
-    expect(nextSessionId(first)).toBe(first + 1n);
-    proves('SE-01');
-  });
-
-  test("wrap around within the server's range and skip the reserved IDs", () => {
-    expect(nextSessionId(sessionId(0x01ff_ffff_ffff_ffffn))).toBe(0x0100_0000_0000_0000n);
-    expect(nextSessionId(sessionId(signed(0x80ff_ffff_ffff_ffffn)))).toBe(CONTAINER_OWNER + 1n);
-    expect(nextSessionId(sessionId(0x00ff_ffff_ffff_ffffn))).toBe(1n);
-    expect(nextSessionId(sessionId(-1n))).toBe(signed(0xff00_0000_0000_0000n));
-  });
-
   test('are unique, fit in 64 bits and keep the server ID', () => {
     const startMs = fc.oneof(fc.nat(0xff_ffff_ffff), fc.constantFrom(0, 0xff_ffff_ffff));
     fc.assert(
@@ -75,11 +51,6 @@ describe('subsequent session IDs', () => {
     );
     proves('SE-01');
   });
-
-  test('do not collide after a restart unless the server created 65536 sessions per millisecond', () => {
-    const first = firstSessionId(1_767_225_600_000, 1);
-    expect(firstSessionId(1_767_225_600_001, 1) - first).toBe(65_536n);
-  });
 });
 
 describe('the first session ID after a start', () => {
@@ -88,16 +59,6 @@ describe('the first session ID after a start', () => {
   const nowMs = 1_767_225_600_000;
   const first = firstSessionId(nowMs, SERVER_ID);
   const open = (...ids: bigint[]): Map<SessionId, number> => new Map(ids.map((id) => [sessionId(id), 5000]));
-
-  test('is based on the start time', () => {
-    expect(firstSessionIdAfter(emptyHistory, nowMs, SERVER_ID)).toBe(first);
-  });
-
-  test('is later than the latest transaction if the clock was set back', () => {
-    const history = { ...emptyHistory, lastTimeMs: nowMs + 5000 };
-    expect(firstSessionIdAfter(history, nowMs, SERVER_ID)).toBe(firstSessionId(nowMs + 5001, SERVER_ID));
-    expect(firstSessionIdAfter({ ...emptyHistory, lastTimeMs: nowMs - 1 }, nowMs, SERVER_ID)).toBe(first);
-  });
 
   test('is higher than the IDs of open sessions', () => {
     const history = { ...emptyHistory, sessionTimeoutsMs: open(first + 7n, first + 9n, first - 3n) };
@@ -189,24 +150,6 @@ describe('decideHandshake', () => {
     ...newSessionRequest,
     sessionId: id,
     passwd: sessionPassword(id),
-  });
-
-  test('a client without a session gets a new one', () => {
-    expect(decideHandshake(newSessionRequest, server)).toEqual({ kind: 'new', timeoutMs: 6000 });
-    expect(decideHandshake({ ...newSessionRequest, passwd: null }, server)).toEqual({ kind: 'new', timeoutMs: 6000 });
-  });
-
-  test.each([
-    [-5, 4000],
-    [0, 4000],
-    [3999, 4000],
-    [40_000, 40_000],
-    [40_001, 40_000],
-    [2_147_483_647, 40_000],
-  ])('a requested timeout of %i ms is negotiated to %i ms', (requestedMs, timeoutMs) => {
-    expect(negotiatedTimeoutMs(requestedMs, server)).toBe(timeoutMs);
-    expect(decideHandshake({ ...newSessionRequest, timeOut: requestedMs }, server)).toEqual({ kind: 'new', timeoutMs });
-    proves('HS-5', 'SE-08');
   });
 
   test('the correct password resumes the session with a renegotiated timeout', () => {

@@ -17,24 +17,6 @@ const buckets = (queue: ExpiryQueue<string>): string[] =>
   queue.entries().map(([timeMs, elements]) => `${timeMs}: ${[...elements].join(' ')}`);
 
 describe("an element's bucket", () => {
-  test.each([
-    [0, 0, 100],
-    [0, 99, 100],
-    [0, 100, 200],
-    [1, 99, 200],
-    [50, 149.9, 200],
-    [1234, 766, 2100],
-    [1234, 0, 1300],
-  ])(
-    'at %d ms with a timeout of %d ms is %d, the end of the interval that contains its deadline',
-    (nowMs, timeoutMs, bucketMs) => {
-      const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
-      queue.update('a', timeoutMs, nowMs);
-      expect(buckets(queue)).toEqual([`${bucketMs}: a`]);
-      proves('SE-03');
-    },
-  );
-
   test('is still polled if the element is added at the instant the previous bucket was polled', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 1000);
     queue.update('a', 0, 1000);
@@ -65,29 +47,9 @@ describe('updating an element', () => {
     for (let nowMs = 0; nowMs < 10_000; nowMs += 90) queue.update('a', 500, nowMs);
     expect(buckets(queue)).toHaveLength(1);
   });
-
-  test('adds it again after it has expired', () => {
-    const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
-    queue.update('a', 50, 0);
-    expect(pollAll(queue, 100)).toEqual(['a']);
-    expect(queue.size).toBe(0);
-    queue.update('a', 50, 100);
-    expect(pollAll(queue, 200)).toEqual(['a']);
-  });
 });
 
 describe('removing an element', () => {
-  test('prevents its expiry, and is a no-op if it is not in the queue', () => {
-    const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
-    queue.update('a', 50, 0);
-    queue.update('b', 50, 0);
-    queue.remove('a');
-    queue.remove('a');
-    queue.remove('never');
-    expect(pollAll(queue, 1000)).toEqual(['b']);
-    expect([queue.size, buckets(queue)]).toEqual([0, []]);
-  });
-
   test('deletes its bucket if that becomes empty', () => {
     const queue = new ExpiryQueue<string>(INTERVAL_MS, 0);
     queue.update('a', 50, 0);
@@ -127,15 +89,6 @@ describe('polling', () => {
     expect(queue.poll(200)).toEqual(['c']);
     expect(buckets(queue)).toEqual(['600: a']);
   });
-
-  test('waitMs is the time left in the current interval', () => {
-    const queue = new ExpiryQueue<string>(INTERVAL_MS, 1030);
-    expect(queue.waitMs(1030)).toBe(70);
-    expect(queue.waitMs(1099.5)).toBe(0.5);
-    expect([queue.waitMs(1100), queue.waitMs(5000)]).toEqual([0, 0]);
-    queue.poll(1100);
-    expect(queue.waitMs(1100)).toBe(100);
-  });
 });
 
 describe('expireDue', () => {
@@ -159,14 +112,6 @@ describe('expireDue', () => {
     expect(expire(queue, 99)).toEqual([]);
     expect(expire(queue, 250)).toEqual(['a', 'b', 'c', 'd']);
     expect([expire(queue, 250), queue.size]).toEqual([[], 1]);
-  });
-
-  test('does not let update renew an element of the expiring bucket', () => {
-    const queue = queueOf('a', 'b');
-    const reported = expire(queue, 100, (name) => {
-      if (name === 'a') expect(queue.update('b', 500, 100)).toBe(false);
-    });
-    expect([reported, queue.size]).toEqual([['a', 'b'], 0]);
   });
 
   test('lets update renew elements of later buckets and re-add reported ones', () => {

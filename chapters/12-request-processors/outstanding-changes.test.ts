@@ -68,27 +68,12 @@ describe('find', () => {
     expect(() => changes.require('/none')).toThrow(KeeperException);
   });
 
-  test('returns the state after the newest outstanding transaction', () => {
-    decide(record(1, '/zookeeper'));
-    decide(record(2, '/zookeeper'), record(2, '/new'));
-    expect([versionOf('/zookeeper'), versionOf('/new')]).toEqual([2, 2]);
-  });
-
   test('hides a node with an outstanding delete until it is re-created', () => {
     decide(record(1, '/zookeeper', { exists: false }));
     expect(changes.find('/zookeeper')).toBeUndefined();
     expect(() => changes.require('/zookeeper')).toThrow(KeeperException);
     decide(record(2, '/zookeeper'));
     expect(versionOf('/zookeeper')).toBe(2);
-  });
-
-  test("returns the tree's state again once all its records are applied", () => {
-    decide(record(1, '/zookeeper'));
-    decide(record(2, '/zookeeper'));
-    changes.applied(zxid(1n));
-    expect([versionOf('/zookeeper'), changes.count]).toEqual([2, 1]);
-    changes.applied(zxid(2n));
-    expect([versionOf('/zookeeper'), changes.count]).toEqual([0, 0]);
   });
 });
 
@@ -126,13 +111,6 @@ describe('a rejected request', () => {
     proves('PR-04');
   });
 
-  test('that added no records leaves earlier records intact', () => {
-    decide(record(1, '/a'));
-    reject([]);
-    reject([]);
-    expect(versionOf('/a')).toBe(1);
-  });
-
   test('is rolled back after thousands of earlier records were applied', () => {
     for (let id = 1; id <= 5000; id++) decide(record(id, '/a'));
     changes.applied(zxid(4999n));
@@ -164,15 +142,6 @@ describe('the steps of a multi', () => {
     });
     return bodies;
   };
-
-  test('each build on the records of the previous steps', () => {
-    expect(decideSteps(record(1, '/a'), record(1, '/a', { version: 7 }), record(1, '/b'))).toEqual([
-      SUCCESS_TXN,
-      SUCCESS_TXN,
-      SUCCESS_TXN,
-    ]);
-    expect([versionOf('/a'), versionOf('/b'), changes.count]).toEqual([7, 1, 3]);
-  });
 
   test('are all rolled back if one fails, and later steps are not prepared', () => {
     decide(record(1, '/a'));

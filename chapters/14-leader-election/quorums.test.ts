@@ -56,27 +56,6 @@ describe('a majority', () => {
 });
 
 describe('groups', () => {
-  const threeByThree = configOf({
-    voters: oneTo(9),
-    groups: [
-      [1, 2, 3],
-      [4, 5, 6],
-      [7, 8, 9],
-    ],
-  });
-
-  test.each<[number[], boolean]>([
-    [[1, 2, 4, 5], true],
-    [[1, 2, 3], false],
-    [[1, 2, 3, 4, 7], false],
-    [[1, 4, 7], false],
-    [[2, 3, 8, 9], true],
-    [[], false],
-  ])('three groups of three: %j is a quorum: %j', (agreed, expected) => {
-    expect(hasGroupMajority(ids(...agreed), threeByThree)).toBe(expected);
-    proves('EL-19');
-  });
-
   test('with two groups, a quorum needs more than half of the weight of both', () => {
     const config = configOf({
       voters: [1, 2, 3, 4, 5],

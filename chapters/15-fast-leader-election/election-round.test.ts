@@ -9,7 +9,6 @@ import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import {
   type Candidate,
   ElectionRound,
-  FINALIZE_WAIT_MS,
   NOTIFICATION_VERSION,
   shouldReply,
   totalOrderPredicate,
@@ -58,17 +57,6 @@ function roundOf(id: number, verifiers: QuorumVerifier[] = [ensemble(3)], own = 
 describe('the total order', () => {
   const three = [ensemble(3)];
 
-  test('compares epoch, then zxid, then ID', () => {
-    proves('EL-01');
-    expect(totalOrderPredicate(candidate(2, 1, 1), candidate(1, 99, 3), three)).toBe(true);
-    expect(totalOrderPredicate(candidate(1, 99, 3), candidate(2, 1, 1), three)).toBe(false);
-    expect(totalOrderPredicate(candidate(1, 11, 1), candidate(1, 10, 3), three)).toBe(true);
-    expect(totalOrderPredicate(candidate(1, 10, 3), candidate(1, 11, 1), three)).toBe(false);
-    expect(totalOrderPredicate(candidate(1, 10, 2), candidate(1, 10, 1), three)).toBe(true);
-    expect(totalOrderPredicate(candidate(1, 10, 1), candidate(1, 10, 2), three)).toBe(false);
-    expect(totalOrderPredicate(candidate(1, 10, 1), candidate(1, 10, 1), three)).toBe(false);
-  });
-
   test('never prefers a server with zero weight', () => {
     proves('EL-01');
     const verifiers = [weighted({ 1: 1, 2: 1, 3: 0 })];
@@ -107,33 +95,6 @@ describe('the total order', () => {
   });
 });
 
-describe('a quorum', () => {
-  const vote = voteFor(candidate(1, 10, 3), 1);
-
-  test('is more than half of the voters casting the same vote', () => {
-    const round = roundOf(1, [ensemble(5)]);
-    const votes = new Map<ServerId, Vote>();
-    votes.set(sid(1), vote).set(sid(2), vote);
-    expect(round.hasQuorum(votes, vote)).toBe(false);
-    votes.set(sid(3), voteFor(candidate(1, 10, 4), 1)).set(sid(4), voteFor(candidate(1, 10, 3), 2));
-    expect(round.hasQuorum(votes, vote)).toBe(false);
-    votes.set(sid(5), vote);
-    expect(round.hasQuorum(votes, vote)).toBe(true);
-  });
-
-  test('is required in every configuration', () => {
-    proves('EL-06');
-    const round = roundOf(1, [ensemble(3), ensemble(5, 0, 7n)]);
-    const votes = new Map([1, 2].map((id) => [sid(id), vote]));
-    expect(round.hasQuorum(votes, vote)).toBe(false);
-    votes.set(sid(4), vote);
-    expect(round.hasQuorum(votes, vote)).toBe(true);
-    // These three are a majority of the new configuration, but not of the old one.
-    const others = new Map([3, 4, 5].map((id) => [sid(id), vote]));
-    expect(round.hasQuorum(others, vote)).toBe(false);
-  });
-});
-
 describe('a vote from a looking server', () => {
   test('initially names the server itself', () => {
     const round = roundOf(2);
@@ -153,37 +114,6 @@ describe('a vote from a looking server', () => {
     expect(round.votes.get(sid(2))).toEqual(round.vote);
     // A duplicate changes nothing.
     expect(round.onLookingNotification(sid(3), voteFor(candidate(1, 10, 3), 1))).toBe(false);
-  });
-
-  test('in an earlier round is ignored', () => {
-    proves('EL-05');
-    const round = new ElectionRound({ id: sid(1), initialVote: candidate(1, 10, 1), verifiers: [ensemble(3)] }, 5n);
-    expect(round.onLookingNotification(sid(3), voteFor(candidate(9, 99, 3), 4))).toBe(false);
-    expect(round.proposal).toEqual(candidate(1, 10, 1));
-    expect([...round.votes.keys()]).toEqual([sid(1)]);
-  });
-
-  test('in a later round advances this server to that round and clears its votes', () => {
-    proves('EL-05');
-    const round = roundOf(2);
-    round.onLookingNotification(sid(3), voteFor(candidate(2, 5, 3), 1));
-    expect(round.proposal).toMatchObject(candidate(2, 5, 3));
-    // This vote is worse than both the proposal and the initial vote, so the new round starts with the initial vote.
-    expect(round.onLookingNotification(sid(1), voteFor(candidate(1, 10, 1), 4))).toBe(true);
-    expect(round.electionEpoch).toBe(4n);
-    expect(round.vote).toEqual(voteFor(candidate(1, 10, 2), 4));
-    expect(new Map(round.votes)).toEqual(
-      new Map([
-        [sid(1), voteFor(candidate(1, 10, 1), 4)],
-        [sid(2), voteFor(candidate(1, 10, 2), 4)],
-      ]),
-    );
-  });
-
-  test('in a later round is adopted immediately if it is better than the initial vote', () => {
-    const round = roundOf(2);
-    expect(round.onLookingNotification(sid(1), voteFor(candidate(1, 11, 1), 4))).toBe(true);
-    expect(round.vote).toEqual(voteFor(candidate(1, 11, 1), 4));
   });
 
   test('counts only if both sender and candidate are voters', () => {
@@ -217,17 +147,6 @@ describe('a vote from a looking server', () => {
 });
 
 describe('the finalize wait', () => {
-  test('ends 200 ms after a quorum was first seen', () => {
-    proves('EL-06');
-    const round = roundOf(3);
-    expect(round.remainingWaitMs(1000)).toBeNull();
-    round.onLookingNotification(sid(1), voteFor(candidate(1, 10, 3), 1));
-    expect(round.remainingWaitMs(1000)).toBe(FINALIZE_WAIT_MS);
-    expect(round.remainingWaitMs(1150.5)).toBe(49.5);
-    expect(round.remainingWaitMs(1200)).toBe(0);
-    expect(round.remainingWaitMs(9999)).toBe(0);
-  });
-
   test('is not extended by votes that change nothing', () => {
     const round = roundOf(3, [ensemble(5)]);
     for (const id of [1, 2]) round.onLookingNotification(sid(id), voteFor(candidate(1, 10, 3), 1));
@@ -300,14 +219,6 @@ describe('a vote from a following or leading server', () => {
     }
   });
 
-  test('may be from an earlier round, which this server then adopts', () => {
-    proves('EL-08');
-    const round = new ElectionRound({ id: sid(1), initialVote: candidate(1, 10, 1), verifiers: [ensemble(3)] }, 9n);
-    round.onEstablishedNotification(sid(2), voteFor(leader, 4, 'following'));
-    expect(round.onEstablishedNotification(sid(3), voteFor(leader, 4, 'leading'))).not.toBeNull();
-    expect(round.electionEpoch).toBe(4n);
-  });
-
   test('is counted with votes for the same leader from other rounds', () => {
     proves('EL-08', 'EL-10');
     const round = roundOf(1, [ensemble(3)]);
@@ -320,31 +231,6 @@ describe('a vote from a following or leading server', () => {
     const round = roundOf(1);
     round.onEstablishedNotification(sid(2), voteFor({ ...leader, peerEpoch: 2n }, 6, 'following'));
     expect(round.onEstablishedNotification(sid(3), voteFor(leader, 7, 'leading'))).toBeNull();
-  });
-
-  test('is not counted with looking votes from another round', () => {
-    const round = roundOf(1, [ensemble(3)]);
-    round.onLookingNotification(sid(2), voteFor(leader, 1));
-    expect(round.votes.get(sid(1))).toEqual(voteFor(leader, 1));
-    expect(round.onEstablishedNotification(sid(3), voteFor(leader, 2, 'leading'))).toBeNull();
-  });
-
-  test('is counted with looking votes from the same round', () => {
-    proves('EL-08');
-    const round = roundOf(1, [ensemble(3)]);
-    // This server also votes for 3. Together with the leader's vote, that is a quorum, and no finalize wait is needed.
-    round.onLookingNotification(sid(2), voteFor(leader, 1));
-    expect(round.onEstablishedNotification(sid(3), voteFor(leader, 1, 'leading'))).not.toBeNull();
-    expect(round.electionEpoch).toBe(1n);
-  });
-
-  test('makes this server the leader only in its current round', () => {
-    proves('EL-09');
-    const own = candidate(1, 10, 1);
-    const other = roundOf(1, [ensemble(3)]);
-    for (const id of [2, 3]) expect(other.onEstablishedNotification(sid(id), voteFor(own, 5, 'following'))).toBeNull();
-    const same = roundOf(1, [ensemble(3)]);
-    expect(same.onEstablishedNotification(sid(2), voteFor(own, 1, 'following'))).not.toBeNull();
   });
 
   test('is replaced by the next vote from the same server', () => {

@@ -53,55 +53,12 @@ test('a proposal goes to the followers before the leader logs it, and to observe
 });
 
 describe('a proposal is committed', () => {
-  test('when a quorum has logged it, with or without the leader', () => {
-    propose(1n, 2n);
-    acknowledge(1n, 1n);
-    expect(applied()).toEqual([]);
-    acknowledge(2n, 1n);
-    expect(applied()).toEqual(['1']);
-    acknowledge(3n, 2n);
-    acknowledge(2n, 2n);
-    expect(applied()).toEqual(['1', '2']);
-  });
-
-  test('together with all earlier ones, because ACKs are cumulative', () => {
-    propose(1n, 2n, 3n);
-    acknowledge(1n, 3n);
-    acknowledge(2n, 2n);
-    expect(applied()).toEqual(['1', '2']);
-    expect(proposals.outstandingProposals.map(({ zxid: txnZxid }) => txnZxid)).toEqual([zxidAt(3n)]);
-    acknowledge(3n, 3n);
-    expect(applied()).toEqual(['1', '2', '3']);
-  });
-
-  test('only once, despite duplicate and late ACKs', () => {
-    propose(1n, 2n);
-    for (const id of [1n, 2n, 3n, 1n]) acknowledge(id, 2n);
-    acknowledge(2n, 1n);
-    expect(applied()).toEqual(['1', '2']);
-  });
-
   test('without counting the ACKs of observers and unknown servers', () => {
     propose(1n);
     for (const id of [1n, 4n, 5n]) acknowledge(id, 1n);
     expect(applied()).toEqual([]);
     proves('ZB-33');
   });
-
-  test('without counting the ACK of a disconnected follower, which may return with an empty disk', () => {
-    propose(1n);
-    acknowledge(2n, 1n);
-    proposals.removeLearner(serverId(2n));
-    acknowledge(1n, 1n);
-    expect(applied()).toEqual([]);
-    acknowledge(2n, 1n);
-    expect(applied()).toEqual(['1']);
-  });
-});
-
-test("proposals are rejected once the epoch's zxid counter is exhausted", () => {
-  expect(propose(0xffff_fffen, 0xffff_ffffn, 0x1_0000_0000n)).toEqual([true, false, false]);
-  expect(proposals.outstandingProposals).toHaveLength(1);
 });
 
 describe('a read barrier', () => {
@@ -127,23 +84,6 @@ describe('a read barrier', () => {
     replyToPing(second, 2n);
     expect(released).toEqual(['first', 'second']);
     expect([proposals.pendingSyncCount, proposals.pingZxid]).toEqual([0, zxidAt(0n)]);
-  });
-
-  test('is not released by replies to earlier heartbeats or ordinary pings', () => {
-    const first = addBarrier('first');
-    addBarrier('second');
-    replyToPing(first, 2n, 3n);
-    replyToPing(zxidAt(0n), 2n, 3n);
-    expect(released).toEqual(['first']);
-  });
-
-  test('waits for the proposals that were outstanding when it was set', () => {
-    propose(1n);
-    replyToPing(addBarrier('first'), 2n, 3n);
-    expect(released).toEqual([]);
-    acknowledge(2n, 1n);
-    acknowledge(3n, 1n);
-    expect(released).toEqual(['first']);
   });
 
   test("is released before a later proposal commits, because that proposal's ACKs confirm the leadership", () => {

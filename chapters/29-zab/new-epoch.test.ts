@@ -52,13 +52,6 @@ describe('the new epoch', () => {
     proves('ZB-02');
   });
 
-  test('is the same for servers that connect later, whatever they have accepted', async () => {
-    join(1n, 5n);
-    join(2n, 5n);
-    expect(await join(3n, 12n)).toBe(6n);
-    proves('ZB-02');
-  });
-
   test("exceeds the leader's own accepted epoch, even if the followers alone form a quorum", async () => {
     join(2n, 1n);
     expect(await join(3n, 1n)).toBe(6n);

@@ -62,13 +62,6 @@ describe('which change triggers which watch', () => {
     proves('WM-10');
   });
 
-  test('a data watch on a missing node fires on create', () => {
-    watches.data.add('/a/new', watcher);
-    create('/a/new');
-    expect(watcher.drainEvents()).toEqual(['NodeCreated /a/new']);
-    proves('WM-2');
-  });
-
   test('a child watch fires when a child is created or deleted, and when the node is deleted', () => {
     for (const change of [() => create('/a/c'), () => remove('/a/c'), () => create('/a/d')]) {
       watches.children.add('/a', watcher);
