@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
+import { firstSentence, headerCommentOf, splitNames } from '../../scripts/chapter-readmes/file-index';
 import { codeFolders, project } from '../book';
 import { nameOf, parseSource, tagValues } from './source-symbols';
 
@@ -44,20 +45,6 @@ export function chapterFiles(folder: string): readonly CodeFile[] {
 /** The paths of all the files that the site shows code from. */
 export const codePaths = (): string[] => codeFolders.flatMap(chapterFiles).map(({ path }) => path);
 
-/**
- * Orders a chapter's files for a reader: the lesson at the top of the folder before the subfolders, and within each, by first
- * mention in the chapter's text. Files that the text does not mention keep their order and come last.
- */
-export function inReadingOrder<File extends { readonly name: string }>(files: readonly File[], text: string): File[] {
-  const mentions = Array.from(text.matchAll(/[\w./-]+\.ts\b/g), ([path]) => path);
-  const rank = ({ name }: File): number => {
-    const index = mentions.findIndex((path) => `/${name}`.endsWith(`/${path}`) || path.endsWith(`/${name}`));
-    return index === -1 ? mentions.length : index;
-  };
-  const isNested = ({ name }: File): number => Number(name.includes('/'));
-  return files.toSorted((a, b) => isNested(a) - isNested(b) || rank(a) - rank(b));
-}
-
 function readCodeFile(path: string, name: string): CodeFile {
   const text = readFileSync(join(project, path), 'utf8');
   const headerComment = headerCommentOf(text);
@@ -92,34 +79,4 @@ function counterpartsOf(node: ts.Node, outer: string | null): Counterpart[] {
           .map((apache) => ({ symbol: name, apache }));
   const members = ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node) ? [...node.members] : [];
   return [...counterparts, ...members.flatMap((member) => counterpartsOf(member, name))];
-}
-
-const splitNames = (list: string): string[] =>
-  list
-    .split(/,\s*/)
-    .map((name) => name.trim())
-    .filter((name) => name !== '');
-
-/** Returns the text of the file's header comment, without delimiters. */
-function headerCommentOf(source: string): string | null {
-  const range = ts.getLeadingCommentRanges(source, 0)?.[0];
-  const text = range === undefined ? '' : source.slice(range.pos, range.end);
-  if (!text.startsWith('/**')) return null;
-  return text
-    .replace(/^\/\*\*|\*\/$/g, '')
-    .split('\n')
-    .map((line) => line.replace(/^\s*\*? ?/, '').trimEnd())
-    .join('\n')
-    .trim();
-}
-
-function firstSentence(text: string): string {
-  const paragraph =
-    text
-      .split(/\n\s*\n|\n@/)[0]
-      ?.replaceAll('\n', ' ')
-      .trim() ?? '';
-  if (paragraph.startsWith('@')) return '';
-  const sentence = /^.*?[.:](?=\s|$)/.exec(paragraph)?.[0] ?? paragraph;
-  return sentence.replace(/:$/, '.');
 }

@@ -1,10 +1,11 @@
 /** Generates each chapter's footer: its files, their Apache ZooKeeper counterparts, and links to its facts and labs. */
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
+import { inReadingOrder } from '../../scripts/chapter-readmes/file-index';
 import { readFacts } from '../../tests/harness/facts.node';
 import { apiUrl, chapterOf, chapterUrl, labs, labUrl, projectPath } from '../book';
 import { sourceUrl } from '../repository';
-import { chapterFiles, inReadingOrder } from './code-map';
+import { chapterFiles } from './code-map';
 import { element } from './element';
 
 /** The data passed to the component as JSON. */

@@ -1,6 +1,6 @@
 /**
  * What the modules, exports and members of a release are called today. renames/RELEASE.json lists what changed between that
- * release and the next, so a lookup passes through the tables of all later releases. labs/README.md explains the format.
+ * release and the next, so a lookup passes through the tables of all later releases. ../README.md explains the format.
  */
 
 /** Oldest first. f1c6996 has the same names as e9dccb3. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { inReadingOrder } from '../plugins/code-map';
+import { inReadingOrder } from './file-index.js';
 
 test('lists the lesson before the subfolders, each in order of first mention', () => {
   const names = ['ack.ts', 'health/check.ts', 'health/latency.ts', 'leader.ts', 'proposals.ts', 'sub-leader.ts'];
