@@ -73,9 +73,8 @@ export class PeerStateMachine {
   }
 
   /**
-   * Handles the result of an election: sets the current state, and sets the current vote to `vote` with that state in
-   * it. Must be called only while this server is looking. The winner leads, whatever its configured role. Among the
-   * other servers, participants follow and observers observe.
+   * Leaves the looking state with the result of an election. The winner leads. Among the other servers, participants
+   * follow and observers observe.
    *
    * @lab 08.1
    */
@@ -83,6 +82,7 @@ export class PeerStateMachine {
     invariant('elected-while-looking', this.currentState === 'looking');
     const state = this.stateForVote(vote);
     this.currentState = state;
+    // Servers that are still looking get this vote as a reply, so it carries this server's state, not its sender's.
     this.currentVote = { ...vote, state };
   }
 
@@ -99,27 +99,24 @@ export class PeerStateMachine {
   // ------------------------------------------------------------------------------------- steps of `run`
 
   /**
-   * Looks for a leader once. If the election finds one, this server is in its new state afterward. Some elections call
-   * `elected` before they return the winning vote, and others only return it. Both kinds must work.
-   *
-   * An election holds a port, so the same one (`election`) serves every call until it reports that it was shut down.
-   * This server is then still looking, and the next call needs a new election.
+   * Runs one election, and enters the state that its result calls for. The `Election` is reused, because it owns the
+   * election port and keeps answering other servers while this one has a role.
    * @throws any error from the election, because a server cannot run without one
    * @lab 08.2
    */
   async lookForLeader(): Promise<void> {
     this.election ??= this.deps.createElection();
     const vote = await this.election.lookForLeader();
+    // Null means that the election was shut down, by `stop` or a membership change, so the next call needs a new one.
     if (vote === null) this.election = null;
+    // An election may have called `elected` already, so that no message finds this server still looking.
     else if (this.currentState === 'looking') this.elected(vote);
   }
 
   /**
-   * Starts the role for the vote's state, runs it until it ends, and only then returns to looking. If the role fails,
-   * the error is logged and the role counts as ended, unless the error is fatal (`isFatal`). That also holds while the
-   * peer is being stopped.
-   * @param vote the current vote, whose state is never `looking`. Assert this with `invariant` to narrow the type.
-   * @throws the fatal error
+   * Leads, follows or observes until the role ends, and only then returns to looking. A role that fails has simply
+   * ended: a new election is the remedy for a lost leader, a lost quorum and most other problems.
+   * @throws {InvariantViolation | DiskError} Zoowalk only: no election would fix these, so they stop the server
    * @lab 08.3
    */
   async runRole(vote: Vote): Promise<void> {
@@ -139,13 +136,10 @@ export class PeerStateMachine {
   }
 
   /**
-   * Computes the delay before the next election. After a role that lasted at least one tick, the backoff is zero. After
-   * a shorter role, it is a random time below a limit. The limit is 100 ms after the first short role, doubles with
-   * each consecutive short role, and is capped at one tick. An observer always adds a random time below
-   * `observerElectionDelayMs`, no matter how long its role lasted.
+   * The delay before the next election. Zoowalk only: roles that keep ending within a tick cause exponential backoff
+   * with jitter, so that a lasting fault does not run elections in a tight loop. After a longer role there is no
+   * backoff, which would only prolong the outage.
    * @param state the state of the role that ended
-   * @param roleDurationMs how long that role lasted
-   * @returns the delay in milliseconds
    * @lab 08.4
    */
   backoffMs(state: PeerState, roleDurationMs: number): number {
@@ -153,17 +147,19 @@ export class PeerStateMachine {
     this.shortRoleCount = roleDurationMs < tickTimeMs ? this.shortRoleCount + 1 : 0;
     const limitMs =
       this.shortRoleCount === 0 ? 0 : Math.min(INITIAL_BACKOFF_MS * 2 ** (this.shortRoleCount - 1), tickTimeMs);
+    // Observers always add a random delay, because there can be many, and they all lose the leader at once.
     return this.randomBelow(limitMs) + (state === 'observing' ? this.randomBelow(observerElectionDelayMs) : 0);
   }
 
   /**
-   * The main loop, which ends only when the peer is stopped or fails. Each election that finds a leader is followed by
-   * its role, and each role by its backoff and the next election. A role's duration does not include the election.
+   * The main loop: an election, the role that it leads to, a backoff, and the next election. Each step is awaited
+   * before the next one starts, so a server never votes while it still has a role.
    * @throws any error from `lookForLeader` or `runRole`
    * @lab 08.5
    */
   private async runLoop(): Promise<void> {
     const { clock } = this.deps.world;
+    // An election and its role take separate iterations, so a server that is stopped as it wins starts no role.
     while (!this.isStopped) {
       const { vote } = this;
       if (vote === null) {
@@ -184,17 +180,18 @@ export class PeerStateMachine {
   }
 
   /**
-   * Stops the main loop by interrupting the election, role or sleep in progress. No role starts afterward, and the
-   * election is always shut down.
-   * @returns a promise that resolves when the main loop has ended, even if it failed, or immediately if it never
-   * started
+   * Interrupts the election, role or sleep in progress, and waits for the main loop to end. The caller can then close
+   * the database that the role was using.
+   *
    * @lab 08.6
    */
   async stop(): Promise<void> {
     this.isStopped = true;
+    // Even during a role, because the election port is open in every state.
     this.election?.shutdown();
     this.role?.stop();
     this.pendingSleep?.wake();
+    // `run` reports a failure of the loop.
     await this.mainLoop?.catch(() => {});
   }
 

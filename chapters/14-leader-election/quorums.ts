@@ -37,9 +37,9 @@ export interface GroupConfigError {
 export type Voters = Pick<ReadonlySet<ServerId>, 'has' | 'size'>;
 
 /**
- * Whether `ids` contains more than half of the voters.
- * @param ids the servers that have agreed; it may include non-voters, which do not count
- * @param voters at least one
+ * Whether `ids` contains more than half of the voters. Exactly half is not enough, because the two halves of a
+ * partitioned ensemble could then each elect a leader.
+ * @param ids the servers that have agreed; non-voters among them do not count
  * @lab 14.1
  */
 export function hasMajority(ids: ReadonlySet<ServerId>, voters: Voters): boolean {
@@ -49,8 +49,7 @@ export function hasMajority(ids: ReadonlySet<ServerId>, voters: Voters): boolean
 }
 
 /**
- * The weight of a server's vote: the configured weight, or 1 if none is configured. Any server that is not a
- * participant has weight 0.
+ * The weight of a server's vote: 1 unless another is configured, and 0 for a server that is not a participant.
  *
  * @lab 14.2
  */
@@ -59,12 +58,9 @@ export function effectiveWeight(config: Pick<GroupConfig, 'roles' | 'weights'>, 
 }
 
 /**
- * Validates groups and weights. The rules are:
- * - Every participant is in a group, and no server appears in the groups more than once.
- * - Every ID that is in a group or has a weight is a configured server.
- * - No weight is negative, and an observer's weight, if configured, is 0.
- * - At least one participant has a nonzero weight.
- * @returns any one of the errors, or null if the configuration is valid
+ * Checks what quorum intersection relies on: every participant is in exactly one group. Zoowalk only: also rejects
+ * unknown servers, negative weights, an observer with a weight, and weights that allow no quorum.
+ * @returns the first error, or null if the configuration is valid
  * @lab 14.3
  */
 export function findGroupConfigError(config: GroupConfig): GroupConfigError | null {
@@ -92,10 +88,8 @@ export function findGroupConfigError(config: GroupConfig): GroupConfigError | nu
 }
 
 /**
- * Whether the servers in `ids` hold more than half of a group's weight. A group with zero total weight never has a
- * quorum.
- * @param ids the servers that have agreed; it may include members of other groups
- * @param group the members of this group
+ * Whether the servers in `ids` hold more than half of a group's weight, which includes that of servers that are down.
+ *
  * @lab 14.4
  */
 export function hasGroupQuorum(ids: ReadonlySet<ServerId>, group: readonly ServerId[], config: GroupConfig): boolean {
@@ -110,9 +104,9 @@ export function hasGroupQuorum(ids: ReadonlySet<ServerId>, group: readonly Serve
 }
 
 /**
- * Whether `ids` has a quorum in more than half of the groups. Groups with zero total weight are ignored entirely.
- * @param ids the servers that have agreed
- * @param config a valid configuration
+ * The hierarchical quorum rule: whether `ids` has a quorum in more than half of the groups. Groups with zero weight are
+ * left out, because they can never be won and would only make a quorum harder to reach.
+ *
  * @lab 14.5
  */
 export function hasGroupMajority(ids: ReadonlySet<ServerId>, config: GroupConfig): boolean {
@@ -124,10 +118,9 @@ export function hasGroupMajority(ids: ReadonlySet<ServerId>, config: GroupConfig
 }
 
 /**
- * The largest number of servers that can fail, no matter which ones, while the rest still form a quorum
- * (`hasGroupMajority`). For one group of n servers with equal weights, it is the largest integer below n / 2. An
- * ensemble can have dozens of servers, which is too many to try every subset.
- * @param config a valid configuration
+ * Zoowalk only: the largest number of servers that can fail, no matter which, while the rest still form a quorum. That
+ * is one less than the fewest failures that stop the ensemble, which hit the groups that are easiest to block.
+ *
  * @lab 14.6
  */
 export function failuresTolerated(config: GroupConfig): number {

@@ -12,7 +12,7 @@
  *     leader   DIFF | TRUNC | SNAP and a snapshot, PROPOSAL, COMMIT …   the history
  *     leader   NEWLEADER                                                the history is complete: persist it
  *     learner  ACK                                                      it is durable
- *     leader   PROPOSAL, COMMIT …                                       new transactions, possibly also before NEWLEADER
+ *     leader   PROPOSAL, COMMIT …                                       new transactions, possibly before NEWLEADER
  *     leader   UPTODATE                                                 a quorum has the history: serve clients
  *     learner  ACK
  *
@@ -55,17 +55,10 @@ export type SyncPlan =
   | { readonly kind: 'snap' };
 
 /**
- * Returns the cheapest plan that leaves a learner with exactly the leader's committed history: DIFF if possible, else
- * TRUNC, else SNAP. `missing` lists, in order, the transactions after the last one that the learner keeps.
- *
- * Each leader assigns consecutive zxids and sends them in order, so two servers that have the same transaction agree on
- * everything before it. A transaction that the leader does not have was never committed. Zab would allow TRUNC for all
- * of those. Apache's leader does not trust a learner to have the truncation point once the two histories have continued
- * in different epochs, and this one follows its rule: TRUNC is ruled out if the first missing transaction would be from
- * another epoch than the learner's last. A learner that is ahead of `leaderZxid` may be sent a snapshot if `historyFrom`
- * returns null.
- * @param learnerZxid the last zxid in the learner's log. A zxid whose counter is 0 is not a transaction: it means that
- * the learner has everything from earlier epochs and nothing from this one
+ * Decides how a learner catches up, from its last zxid alone: DIFF if it is only behind, TRUNC if it is only ahead, and
+ * SNAP if it has diverged or is too far behind. One zxid is enough because each epoch has one leader, which sends its
+ * transactions in order. Two servers that have the same transaction therefore agree on everything before it.
+ * @param learnerZxid the last zxid in the learner's log
  * @param leaderZxid the last committed zxid
  * @param historyFrom returns the committed transactions starting with the given one or, if the leader does not have it,
  * with the last one before it; null if that part of the history is not available
@@ -78,10 +71,12 @@ export function planSync(
 ): SyncPlan {
   if (learnerZxid === leaderZxid) return { kind: 'diff', missing: [] };
   const [commonTxn, ...missing] = historyFrom(learnerZxid) ?? [];
+  // The leader's log does not reach back far enough.
   if (commonTxn === undefined) return { kind: 'snap' };
   if (commonTxn.zxid === learnerZxid || isEpochStart(learnerZxid)) return { kind: 'diff', missing };
-  // The learner's history has diverged. Across epochs, Apache's rule demands a snapshot. Within one, nothing can be
-  // missing, because zxids are consecutive: the second condition is only defensive.
+  // The learner has transactions that the leader lacks, so they were never committed. Zab would always allow TRUNC
+  // here, but if the histories continue in different epochs, Apache's leader does not trust the learner to have
+  // `commonTxn`. The second condition is only defensive: within an epoch, zxids are consecutive, so none is missing.
   const [firstMissing] = missing;
   if (firstMissing === undefined || epochOf(firstMissing.zxid) === epochOf(learnerZxid)) {
     return { kind: 'trunc', truncZxid: commonTxn.zxid, missing };
@@ -89,20 +84,21 @@ export function planSync(
   return { kind: 'snap' };
 }
 
-/** @lab 16.1 helper */
+/**
+ * A zxid with the counter 0 is not a transaction. The learner has the history with which that epoch began.
+ *
+ * @lab 16.1 helper
+ */
 const isEpochStart = (zxid: Zxid): boolean => (zxid & 0xffff_ffffn) === 0n;
 
 /**
- * Sends a learner what it is missing, according to `planSync`: DIFF with the last committed zxid; TRUNC with the zxid
- * to truncate after; or SNAP with the last committed zxid, followed by the snapshot (`sendSnapshot`). Each missing
- * transaction follows as it would in the broadcast, as a PROPOSAL and its COMMIT.
+ * Sends a learner the committed history that it lacks, as `planSync` decides: a snapshot, or a DIFF or TRUNC followed
+ * by a PROPOSAL and a COMMIT for each missing transaction. The caller sends the uncommitted proposals and NEWLEADER.
  *
- * Proposals that the leader has logged but not committed are left to the caller. When the call returns, everything that
- * is committed has been sent or is queued ahead of any later packet. The caller can therefore add the learner to the
- * broadcast right away, and the learner gets every transaction exactly once.
+ * Zoowalk only: this function never waits, and later packets queue behind a snapshot. The caller can therefore add the
+ * learner to the broadcast before anything else commits. Apache's leader holds a lock instead.
  * @param learnerZxid the last zxid in the learner's log
- * @returns a description of what was sent, for the log; and a promise that resolves once the snapshot, if any, has been
- * sent
+ * @returns a description for the log, and a promise that resolves once the snapshot, if any, has been sent
  * @lab 16.2
  */
 export function syncFollower(
@@ -110,9 +106,11 @@ export function syncFollower(
   database: Database,
   learnerZxid: Zxid,
 ): { readonly description: string; readonly sent: Promise<void> } {
+  // The last committed zxid. The log may already hold later proposals.
   const last = database.tree.lastProcessedZxid;
   const plan = planSync(learnerZxid, last, (zxid) => database.historyFrom(zxid));
   if (plan.kind === 'snap') {
+    // The snapshot is fuzzy: it may pick up changes after `last`. Applying those again on the learner is harmless.
     channel.send(encodePacket({ type: PacketType.snap, zxid: last }));
     return { description: `a snapshot of ${database.tree.nodeCount} znodes`, sent: sendSnapshot(channel, database) };
   }
@@ -132,9 +130,8 @@ export function syncFollower(
 type SyncDependencies = Pick<EnsembleMember, 'database' | 'epochs' | 'world'>;
 
 /**
- * Reads the first packet of the synchronization, which says how much of its history this server keeps. For DIFF, it
- * keeps everything. For TRUNC, it discards what follows the packet's zxid (`truncateTo`). For SNAP, it receives a
- * snapshot as of the packet's zxid (`receiveSnapshot`), and keeps the old data until the snapshot is persisted.
+ * Reads the leader's first packet, which says how much of its history this server keeps: all of it (DIFF), everything
+ * up to a zxid (TRUNC), or nothing (SNAP). Zoowalk only: the old data is kept until the snapshot is durable.
  * @returns where the leader's transactions go from here on; null if this server cannot truncate its log that far
  * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the leader starts with any other packet
  * @lab 16.3
@@ -159,9 +156,8 @@ export async function beginSync(
 }
 
 /**
- * Processes the leader's packets up to and including the first one of type `untilType`. A proposed transaction waits in
- * `pendingTxns`, and is added to `target` only when it is committed. An observer gets both steps in one INFORM.
- * COMMITANDACTIVATE and INFORMANDACTIVATE count as COMMIT and INFORM, and a leader's other packets are ignored.
+ * Receives transactions until a packet of type `untilType` arrives. A proposal waits in `pendingTxns` and goes to
+ * `target` only with its COMMIT, because the stream can include live proposals that may never be committed.
  * @throws {ChannelError | OutOfOrderError} (as a rejection)
  * @lab 16.4
  */
@@ -172,6 +168,7 @@ export function receiveTxnsUntil(
   target: SyncTarget,
 ): Promise<void> {
   const commit = (txn: LoggedTxn | null): void => {
+    // Null stands for a transaction that this server already has.
     if (txn !== null) target.add(txn, decodeTransaction(txn.bytes));
   };
   return channel.readPacketsUntil((record) => {
@@ -186,6 +183,7 @@ export function receiveTxnsUntil(
         break;
       case PacketType.inform:
       case PacketType.informAndActivate:
+        // An observer gets the proposal and its commit in one packet.
         if (pendingTxns.propose(packet.txn)) commit(pendingTxns.commit(packet.txn.zxid));
         break;
       default:
@@ -197,24 +195,9 @@ export function receiveTxnsUntil(
 
 /**
  * The learner's side of synchronization. Receives the leader's history up to NEWLEADER, persists it and acknowledges
- * it. Then receives new transactions up to UPTODATE, and acknowledges that too. Both replies are an ACK of
- * `epochZxid(epoch)`.
- *
- * The power, the disk or the connection may fail at any moment, and this server will then vote with whatever it finds
- * on disk. At every point:
- *
- * - If the current epoch is `epoch`, the history with which that epoch began is durable.
- * - Once an ACK has been passed to `channel.send`, the current epoch is `epoch`, and every transaction that was
- *   committed before the acknowledged packet is durable.
- * - The server can restart. It refuses to if its disk has a transaction from a later epoch than its current one, unless
- *   `epochs.prepareCurrent` has announced that epoch. A `SyncTarget` may write before `persist` is called.
- *
- * The leader waits for this server, so the number of fsyncs must not grow with the number of transactions. The leader
- * also keeps broadcasting, so neither ACK may wait for a later packet. After a broken connection, the call is repeated
- * for the same server, possibly in the same epoch.
+ * it. Then receives new transactions until UPTODATE says that a quorum has that history and clients may be served.
  * @param epoch the leader's epoch, which this server has accepted
- * @returns the proposals that are not committed yet; null if this server cannot truncate its log as the leader demands,
- * and must ask for a snapshot instead
+ * @returns the proposals that are not committed yet; null if this server cannot truncate its log and needs a snapshot
  * @throws {ChannelError | OutOfOrderError | DiskError} (as a rejection)
  * @lab 16.5
  */
@@ -224,17 +207,23 @@ export async function syncWithLeader(
   epoch: bigint,
 ): Promise<PendingTxns | null> {
   const { database, epochs } = learner;
+  // Zoowalk only: announce the epoch on disk, so that the server can restart if it crashes with a log that is ahead of
+  // its current epoch.
   epochs.prepareCurrent(epoch);
   const target = await beginSync(channel, learner);
   if (target === null) return null;
   const pendingTxns = new PendingTxns(target.lastZxid);
   await receiveTxnsUntil(channel, PacketType.newLeader, pendingTxns, target);
-  // The history, then the epoch, then the ACK: each claims that the ones before it are durable.
+  // The history first. Elections compare epochs before zxids, so a server that crashed with the new epoch but without
+  // its history could win, and make the others discard committed transactions.
   await target.persist();
   epochs.setCurrent(epoch);
+  // The ACK last. The leader now relies on this server to vote with that epoch and history, even after a crash.
   const ack = encodePacket({ type: PacketType.ack, zxid: epochZxid(epoch) });
   channel.send(ack);
+  // Any snapshot has replaced the old data by now, so further transactions always go to the log.
   await receiveTxnsUntil(channel, PacketType.upToDate, pendingTxns, new LogSyncTarget(database));
+  // Zoowalk only: fsync before the second ACK too.
   await database.commit();
   channel.send(ack);
   return pendingTxns;

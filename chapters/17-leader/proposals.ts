@@ -1,16 +1,18 @@
 /**
- * The leader's side of Zab's broadcast, a two-phase commit without aborts (chapter 31). The leader proposes each
- * transaction, every server logs it and acknowledges it, and the leader commits it once a quorum has. No server can
- * refuse a proposal: the only question is whether it will be durable.
+ * The leader's side of Zab's broadcast, a two-phase commit without aborts (chapter 31). No server can refuse a
+ * proposal: the only question is whether it will be durable.
  *
- * A leader cannot tell on its own whether it is still the leader. The others may have elected another one and committed
- * writes that it has never seen. So before it answers a `sync`, it confirms that a quorum still follows it.
+ *     `propose`      PROPOSAL →   every voter, including the leader, writes the transaction to its log
+ *     `processAck`   ← ACK        the transaction is durable on the sender
+ *     `commit`       COMMIT →     it is durable on a quorum, so every server applies it
+ *
+ * A `sync` is a client's request that its server catch up with the leader. But the others may have elected a new leader
+ * and committed writes that this one has never seen. Zoowalk only: before it answers a `sync`, the leader confirms that
+ * a quorum still follows it (`readBarrier`).
  *
  * Invariants:
- *
  * - Transactions are committed in zxid order, without gaps, and only after a quorum has logged them.
  * - A `sync` is answered after all earlier proposals are committed, and before any later one is.
- * - Neither a proposal nor a `sync` waits for later ones, and any number of both can be waiting.
  *
  * @apache server.quorum.Leader#propose, server.quorum.Leader#tryToCommit, server.quorum.Leader#processSync
  */
@@ -97,9 +99,8 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Starts to replicate a transaction that already has its zxid. It is outstanding from now on, every follower is sent
-   * its PROPOSAL, and this server logs it. Writing to the log can block, and the PROPOSAL must not wait for that.
-   * @returns false, with no effect at all, if the zxid is beyond the last one of this epoch
+   * Starts to replicate a transaction: sends it to the followers as a PROPOSAL, and writes it to this server's log.
+   * @returns false if the epoch has run out of zxids, in which case the leader steps down
    * @lab 17.1
    */
   propose(proposal: P): boolean {
@@ -107,14 +108,15 @@ export class Proposals<P extends LoggedTxn> {
     if (proposal.zxid > this.maxZxid) return false;
     this.lastProposedZxid = proposal.zxid;
     this.outstanding.push(proposal);
+    // Send first, so that the followers' disks work in parallel with the leader's.
     this.sink.sendToFollowers(encodePacket({ type: PacketType.proposal, txn: proposal }));
     this.sink.log(proposal);
     return true;
   }
 
   /**
-   * Records that a server has logged a transaction. Every server logs in zxid order, but an ACK may be skipped, repeated
-   * or late. The sender may have no vote, or get one later.
+   * Records that a server has logged a transaction. Zoowalk only: ACKs are cumulative. Servers log in zxid order, so
+   * the highest zxid stands for all earlier ones. Apache's leader keeps a set of ACKs in each proposal.
    *
    * @lab 17.2
    */
@@ -123,31 +125,27 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Whether the servers that are known to have logged a transaction are a quorum, as the verifier defines it now.
+   * The commit rule: a transaction can be committed once a quorum has logged it. Any two quorums overlap, so every
+   * future leader is elected by at least one server that has it. The leader counts only after its own fsync.
    *
    * @lab 17.2
    */
   hasQuorumAck(proposalZxid: Zxid): boolean {
     const ackSet = new Set<ServerId>();
     for (const [id, ackedZxid] of this.ackedZxids) if (ackedZxid >= proposalZxid) ackSet.add(id);
+    // With weights, or during a reconfiguration, a quorum is not a plain majority.
     return this.leader.verifier.containsQuorum(ackSet);
   }
 
   /**
-   * Handles an ACK. When this returns, no outstanding proposal has a quorum. That holds even if the ACK says nothing
-   * new, because the verifier's definition of a quorum can change between calls, and whenever a transaction is applied.
-   *
-   * Transactions commit one at a time, in zxid order. A commit is a COMMIT to the followers and an INFORM to the
-   * observers, in either order, after which this server applies the transaction.
-   *
-   * An ACK can also end the wait of a `sync`, whose place among the commits is given by the invariants of this file.
-   * `releasePendingSyncs` answers those that are ready at the moment of the call.
+   * Handles an ACK, and commits the proposals that now have a quorum, oldest first. The order matters because each
+   * transaction was prepared on the assumption that all earlier ones take effect.
    *
    * @lab 17.3
    */
   processAck(id: ServerId, ackedZxid: Zxid): void {
     this.recordAck(id, ackedZxid);
-    // Before every commit, so that no transaction overtakes an earlier `sync`.
+    // An ACK can also complete a `sync`. Check before every commit, so that no later transaction overtakes it.
     this.releasePendingSyncs();
     for (
       let oldest = this.outstanding.peek();
@@ -160,7 +158,12 @@ export class Proposals<P extends LoggedTxn> {
     }
   }
 
-  /** @lab 17.3 helper */
+  /**
+   * Announces a commit and applies it. Followers already have the transaction, so their COMMIT carries only its zxid.
+   * Observers never saw the proposal, so their INFORM carries all of it.
+   *
+   * @lab 17.3 helper
+   */
   private commit(proposal: P): void {
     invariant('commits-are-in-zxid-order', proposal.zxid > this.lastCommittedZxid);
     this.lastCommittedZxid = proposal.zxid;
@@ -170,9 +173,8 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Called when a follower joins. It has everything that is committed, and gets everything that is broadcast from here
-   * on. Sends it exactly the packets that it needs in order to follow that broadcast, in which a COMMIT carries only a
-   * zxid.
+   * Sends the uncommitted proposals to a follower that is joining. It gets the committed ones from synchronization and
+   * future ones from the broadcast, but without these, its first COMMIT could name a transaction that it never saw.
    *
    * @lab 17.4
    */
@@ -181,9 +183,8 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Called when a server's connection has ended or is replaced. It may return with an empty disk, or be told to truncate
-   * its log, so nothing that it has logged so far can be relied on. Whether it still counts as having confirmed a pending
-   * `sync` is unspecified.
+   * Discards a server's ACKs when its connection ends or is replaced, because it may return with an empty disk or be
+   * told to truncate its log. Zoowalk only: Apache's leader keeps counting them.
    *
    * @lab 17.4
    */
@@ -192,9 +193,9 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Calls back once this server has applied every write that any leader had acknowledged to a client before this call.
-   * `canReleaseSync` defines that moment, and the callback runs during the call that brings it about, which may be this
-   * one. Each `sync` immediately sends the followers one PING, whose zxid is a new heartbeat ID: 1, 2, 3 and so on.
+   * Handles a `sync`: calls back once this server has applied every write that any leader acknowledged before this
+   * call. Zoowalk only: to rule out a newer leader, it sends a PING with a new heartbeat ID and waits for a quorum to
+   * echo it, as in Raft's ReadIndex. That costs a round trip, but no fsync.
    *
    * @lab 17.5
    */
@@ -202,17 +203,17 @@ export class Proposals<P extends LoggedTxn> {
     this.lastHeartbeatId = zxid(this.lastHeartbeatId + 1n);
     this.pendingSyncs.push({ heartbeatId: this.lastHeartbeatId, barrierZxid: this.lastProposedZxid, callback });
     this.sink.sendToFollowers(encodePacket({ type: PacketType.ping, zxid: this.lastHeartbeatId }));
+    // A leader that is a quorum by itself needs no reply.
     this.releasePendingSyncs();
   }
 
   /**
-   * Handles the reply to a PING from `readBarrier` or to a periodic one (see `pingZxid`), which echoes the PING's zxid.
-   * A server replies in order, but may have missed some PINGs.
+   * Handles the reply to a PING. An echoed heartbeat ID confirms the `sync` with that ID and all earlier ones.
    *
    * @lab 17.5
    */
   onPingReply(id: ServerId, echoedZxid: Zxid): void {
-    // An ordinary zxid has an epoch in its upper half.
+    // A periodic PING may carry an ordinary zxid instead. That has an epoch in its upper half, and confirms nothing.
     if (epochOf(echoedZxid) !== 0n) return;
     this.ackedHeartbeatIds.set(id, echoedZxid);
     this.releasePendingSyncs();
@@ -231,17 +232,15 @@ export class Proposals<P extends LoggedTxn> {
   }
 
   /**
-   * Whether every proposal that was outstanding when the `sync` arrived is committed, and a quorum is known to have
-   * followed this leader at some time after it arrived. This server always follows itself. Any message from another
-   * server proves that it was following when it received the packet that the message answers, and nothing more: replies
-   * can be delayed for any length of time. All such proof counts.
+   * A `sync` can be answered once the proposals before it are committed, and a quorum has followed this leader since it
+   * arrived. A newer leader would have needed one of those servers, so none had been established by then.
    *
    * @lab 17.5
    */
   private canReleaseSync({ heartbeatId, barrierZxid }: PendingSync): boolean {
     if (this.lastCommittedZxid < barrierZxid) return false;
     const confirmedIds = new Set([this.leader.id]);
-    // These heartbeats and proposals were sent after the `sync` arrived.
+    // Replies can be delayed, so only those to a heartbeat or a proposal sent after the `sync` arrived are proof.
     for (const [id, acked] of this.ackedHeartbeatIds) if (acked >= heartbeatId) confirmedIds.add(id);
     for (const [id, acked] of this.ackedZxids) if (acked > barrierZxid) confirmedIds.add(id);
     return this.leader.verifier.containsQuorum(confirmedIds);

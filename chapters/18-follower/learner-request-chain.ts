@@ -119,13 +119,9 @@ export class LearnerRequestChain implements RequestChain {
   // ------------------------------------------------------------------------------- requests and replies
 
   /**
-   * Handles a request from a client of this server. A write or a `sync` (`awaitsCommit`) needs the leader, and is
-   * forwarded at once. Any other request is a read from this server's tree, which the leader never sees.
-   *
-   * Each connection gets its replies in the order of its requests, and a read sees the writes that preceded it there. A
-   * read waits no longer than that requires. `finalProcessor` expects every request that is not answered yet to be in
-   * `requester.order`. Every request must eventually reach `finalProcessor`, even if its connection or session has been
-   * closed, because the server counts it as in process until then.
+   * Handles a client's request. A write or a `sync` is forwarded to the leader. A read is answered from this server's
+   * tree, but only after the client's earlier requests, so that the client sees its own writes (FIFO client order).
+   * Each client has its own queue, `requester.order`, so a read never waits for another client's write.
    * @throws {Error} if the request has no requester, since a learner submits no requests of its own
    * @lab 18.1
    */
@@ -134,6 +130,7 @@ export class LearnerRequestChain implements RequestChain {
     if (requester === null) throw new Error('a learner only accepts requests from clients');
     if (request.awaitsCommit) {
       requester.order.add(request);
+      // `sync` is the only read that waits for the leader.
       const isSync = request.operation.kind === 'read';
       if (isSync) this.pendingSyncs.push(request);
       else this.forwardedWrites.push(request);
@@ -146,11 +143,8 @@ export class LearnerRequestChain implements RequestChain {
   }
 
   /**
-   * Handles a committed transaction, which every server applies. If this server forwarded its request, that request is
-   * completed with the result, even if its connection has been lost or it has no requester (`upgradeSession`).
-   *
-   * A closed session must not stay in `knownSessions`, and its client must not stay connected. If the client requested
-   * the close here, `finalProcessor` disconnects it after the reply.
+   * Applies a committed transaction. The leader sends no other reply to a forwarded write, so if the request came from
+   * this server, this is also when its client gets the result.
    *
    * @lab 18.2
    */
@@ -159,17 +153,17 @@ export class LearnerRequestChain implements RequestChain {
     const result = this.member.database.applyCommitted(txn, transaction);
     const { clientId } = transaction.header;
     const request = this.matchForwardedWrite(transaction);
+    // This also answers the reads that were queued behind the write, so the tree has to be updated first.
     if (request) this.finalProcessor.completeWrite(request, result);
     if (transaction.body.type !== OpCode.closeSession) return;
     this.knownSessions.delete(clientId);
+    // The session expired or was closed elsewhere. A client that closed it here is disconnected after its reply.
     if (!request) this.owner.closeSessionConnection(clientId);
   }
 
   /**
-   * Removes and returns the forwarded write that produced a transaction; null if this server did not forward it. Each
-   * session numbers its own requests, and one that has moved can have writes in flight on several servers. The cost must
-   * not depend on the number of writes in flight. A client may reuse an xid on a new connection, so a write should not
-   * match while an earlier `sync` of its client is unanswered (`requester.order.isNext`).
+   * Removes and returns the forwarded write that produced a transaction; null if this server did not forward it. Every
+   * session numbers its own requests, so both the session ID and the xid have to match.
    *
    * @lab 18.2
    */
@@ -177,17 +171,18 @@ export class LearnerRequestChain implements RequestChain {
     // Transactions come back in the order of their requests, so only the oldest can match.
     const oldest = this.forwardedWrites.peek();
     if (oldest?.session.id !== header.clientId || oldest.xid !== header.cxid) return null;
-    // An expiry has cxid 0, which some clients also use for their first request.
+    // Zoowalk only: an expiry has cxid 0, which some clients also use for their first request.
     if (body.type === OpCode.closeSession && oldest.operation.opcode !== OpCode.closeSession) return null;
-    // The leader answers in order, so this is the rejection of a late write from the client's last connection.
+    // Zoowalk only: the leader answers in order, so a write cannot complete before its client's earlier `sync`. This is
+    // the rejection of a late write from the client's previous connection, which used the same xid.
     if (oldest.requester?.order.isNext(oldest) === false) return null;
     this.forwardedWrites.shift();
     return oldest;
   }
 
   /**
-   * Handles the leader's reply to a `sync`, which means that this server has received everything that was committed
-   * when the `sync` reached the leader. Each `sync` gets its own reply, in the order of the requests.
+   * Completes the oldest `sync`. The leader's reply follows its earlier COMMITs on the same connection, so this server
+   * now has everything that was committed when the `sync` reached the leader.
    *
    * @lab 18.2
    */
@@ -199,15 +194,13 @@ export class LearnerRequestChain implements RequestChain {
   // ------------------------------------------------------------------------------------------ sessions
 
   /**
-   * Handles a client that reconnects to this server with an existing session, and possibly with a different timeout.
-   * Only the leader knows whether the session is still open, and it must learn of every reconnection and its timeout,
-   * through one REVALIDATE each. `callback` gets the leader's reply. If the session is open, then by the time of that
-   * call `session` has the new timeout (or that of a later reconnection) and is in `knownSessions`. A closed one is
-   * never added.
+   * Handles a client that reconnects to this server with an existing session. Only the leader knows whether the session
+   * is still open, so this server asks it with a REVALIDATE, and passes the answer to `callback`.
    *
    * @lab 18.3
    */
   resume(session: Session, timeoutMs: number, callback: (isOpen: boolean) => void): void {
+    // The client may have a new timeout, and PING replies report the one that is stored here.
     session.timeoutMs = timeoutMs;
     const onReply = (isOpen: boolean): void => {
       if (isOpen) this.knownSessions.set(session.id, session);
@@ -218,8 +211,7 @@ export class LearnerRequestChain implements RequestChain {
   }
 
   /**
-   * Handles the leader's reply to a REVALIDATE, which `decodeRevalidateResult` reads. The leader replies in the order
-   * of the requests. A reply that is not about the session of the oldest request is ignored.
+   * Handles the leader's reply to a REVALIDATE. Replies arrive in order, so it belongs to the oldest request.
    *
    * @lab 18.3
    */
@@ -230,9 +222,8 @@ export class LearnerRequestChain implements RequestChain {
   }
 
   /**
-   * Records that a session's client is active. The server calls this for every request, in addition to `submit`. A
-   * follower also calls it for the clients of the observers that it serves, with a new `Session` object each time.
-   * Those sessions need not be in `knownSessions`.
+   * Records that a session's client is active, for the next PING reply. A follower also records the clients of the
+   * observers that it serves.
    *
    * @lab 18.4
    */
@@ -241,9 +232,8 @@ export class LearnerRequestChain implements RequestChain {
   }
 
   /**
-   * Returns the sessions that have been active since the last call, each once and with its current timeout, in any
-   * order, encoded by `encodeSessions`. They go into the reply to each PING, because the leader tracks the expiry of all
-   * sessions. A session that has been closed may be left out.
+   * Returns the sessions that have been active since the last call, encoded for the reply to a PING. The leader tracks
+   * the expiry of all sessions, and these replies tell it which of this server's clients are alive.
    *
    * @lab 18.4
    */

@@ -34,23 +34,18 @@ export const observerBehavior: LearnerBehavior = {
 };
 
 /**
- * The servers that an observer may connect to, in order of preference.
- *
- * If `observerMasterPort` is set, every voting member except the leader serves observers at that port, on each of its
- * `quorum` hosts. They are tried without delay, and observers must spread across them without coordinating, whatever
- * their own IDs are.
- *
- * The leader (`leaderAddresses`) is the last resort, and two waits add up to its `delayMs`. If that port is set, the
- * followers get `syncLimitTicks` to accept the observer; with no followers, this wait is optional. And so that observers
- * do not all reach a new leader at once, each waits a uniformly random time below `observerReconnectDelayMs`, if set.
- * All of the leader's addresses have the same delay.
+ * The servers that an observer tries to connect to, in order. By default that is only the leader. If
+ * `observerMasterPort` is set, the followers come first, which spares the leader from sending each commit to every
+ * observer. Zoowalk only: the leader then remains as a last resort.
  *
  * @lab 19.1
  */
 export function observerMasterAddresses(member: EnsembleMember, leaderId: ServerId): MasterAddress[] {
   const { observerMasterPort: port, observerReconnectDelayMs, syncLimitTicks } = member.quorumSettings;
   const { random } = member.world;
+  // After an election, the followers need time to synchronize before they accept observers.
   const leaderFallbackMs = port > 0 ? syncLimitTicks * member.serverConfig.tickTimeMs : 0;
+  // The jitter keeps the observers from all reaching a new leader at once.
   const delayMs = leaderFallbackMs + (observerReconnectDelayMs > 0 ? random.integer(observerReconnectDelayMs) : 0);
   const leaderCandidates = leaderAddresses(member, leaderId).map((master) => ({ ...master, delayMs }));
   if (port <= 0) return leaderCandidates;
@@ -58,6 +53,7 @@ export function observerMasterAddresses(member: EnsembleMember, leaderId: Server
   const followerCandidates = followers.flatMap(({ id, addresses }) =>
     addresses.map(({ quorum }) => ({ id, address: { host: quorum.host, port } })),
   );
+  // Each observer shuffles independently, which spreads them over the followers without coordination.
   return [...shuffled(followerCandidates, random), ...leaderCandidates];
 }
 
@@ -76,28 +72,27 @@ export class Observer implements LearnerRole {
   }
 
   /**
-   * Handles a committed transaction. When this returns, it has been passed to the log and applied, in either order. The
-   * exception is a transaction that this server already has, as it may after a snapshot: that one has no effect.
-   *
-   * `upstream.pendingTxns` knows which transactions this server has. It must stay up to date, with nothing left pending.
-   * @throws {OutOfOrderError} without logging or applying it, if an earlier transaction is missing
-   * @throws {ChannelError} if more than `MAX_UNSYNCED_BYTES` are waiting for the disk, counting this transaction, which
-   * is still logged and applied. The observer then reconnects, and synchronization waits for the disk
+   * Logs and applies a committed transaction. It is already durable on a quorum, so the observer does not wait for its
+   * own fsync: after a crash, it can fetch the transaction again.
+   * @throws {OutOfOrderError} if an earlier transaction is missing
+   * @throws {ChannelError} if the disk has fallen more than `MAX_UNSYNCED_BYTES` behind
    * @lab 19.2
    */
   processInform(txn: LoggedTxn): void {
     const { chain, log, upstream } = this.context;
+    // Zoowalk only: detect a gap, and skip a transaction that this server already has, as it may after a snapshot.
     if (!upstream.pendingTxns.propose(txn)) return;
     upstream.pendingTxns.commit(txn.zxid);
     log.add(txn);
     chain.commit(txn);
+    // Zoowalk only: back-pressure. The observer reconnects, and synchronization does wait for the disk.
     this.unsyncedBytes += txn.bytes.length;
     if (this.unsyncedBytes > MAX_UNSYNCED_BYTES)
       throw new ChannelError('is sending transactions faster than this server can log them');
   }
 
   /**
-   * Called once for each transaction that was added to the log, in order, when it is durable.
+   * Called when a transaction is durable. A follower would send its ACK now, but an observer sends none.
    *
    * @lab 19.2
    */
@@ -106,16 +101,9 @@ export class Observer implements LearnerRole {
   }
 
   /**
-   * Handles a packet from the leader or observer master, which `decodePacket` interprets:
-   *
-   * - INFORM carries a committed transaction.
-   * - INFORMANDACTIVATE is first passed to `upstream.reconfig.onInform`, and then handled like an INFORM.
-   * - A PING is echoed with its zxid and the active sessions (`drainTouchedSessions`).
-   * - REVALIDATE, with its `result`, and SYNC are replies to requests from `chain`.
-   * - PROPOSAL, COMMIT and COMMITANDACTIVATE are meant for followers, and are ignored.
-   *
-   * The reply to a PING is the only packet that this method sends: an observer never acknowledges a transaction.
-   * @throws {ChannelError} for any other type of packet
+   * Handles a packet from the leader or observer master. Transactions arrive as INFORM, or as INFORMANDACTIVATE if they
+   * change the membership. PING, REVALIDATE and SYNC work as on a follower.
+   * @throws {ChannelError} for a packet that belongs to discovery or synchronization
    * @lab 19.3
    */
   processPacket(record: QuorumPacket): void {
@@ -130,6 +118,7 @@ export class Observer implements LearnerRole {
         this.processInform(packet.txn);
         return;
       case PacketType.ping:
+        // The reply lists the active sessions, which the leader would otherwise expire.
         upstream.channel.send(encodePacket({ ...packet, sessions: chain.drainTouchedSessions() }));
         return;
       case PacketType.revalidate:
@@ -138,6 +127,7 @@ export class Observer implements LearnerRole {
       case PacketType.sync:
         chain.onSyncReply();
         return;
+      // These are meant for followers.
       case PacketType.proposal:
       case PacketType.commit:
       case PacketType.commitAndActivate:

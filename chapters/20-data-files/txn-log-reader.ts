@@ -85,16 +85,9 @@ export function readTxnLog(source: ByteSource, options: TxnLogOptions = {}): Txn
 // ----------------------------------------------------------------------------------------------- single entries
 
 /**
- * Validates the entry that should start at `startBytes`. The header comment of txn-log-format.ts defines the layout,
- * and `NoEntryReason` defines the failures. If several apply, the one that is evident earliest in the file wins: an
- * incomplete prefix, the length, a missing or wrong closing byte, and only then the checksum.
- *
- * `window.ensure(startBytes, bytes)` loads part of the file into `window.memory`, after which the byte at `startBytes`
- * has the index `startBytes - window.baseBytes`. It returns the number of bytes available from there, which is less
- * than `bytes` only at the end of the file. Each call may replace `window.memory`, change `window.baseBytes` and
- * discard earlier bytes. `readTransactionAt` and `corruptLogError` expect to find the entry still in the window.
- * @param maxBodyBytes the maximum accepted body length; never request a longer body from the window
- * @returns the entry's end offset if it is valid, including all 64 bits of its checksum; otherwise the reason it is not
+ * Validates the entry at `startBytes`, which consists of a checksum (8 bytes), a length (4 bytes), the body and an end
+ * marker. A valid entry is left in `window` for the caller to decode.
+ * @returns the entry's end offset, or the reason why there is no valid entry
  * @lab 20.1
  */
 export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyBytes: number): number | NoEntryReason {
@@ -102,33 +95,29 @@ export function findEntryEnd(window: ByteWindow, startBytes: number, maxBodyByte
   if (available === 0) return 'end-of-file';
   if (available < ENTRY_PREFIX_BYTES) return 'partial-entry';
   const bodyBytes = window.memory.readInt32BE(startBytes - window.baseBytes + 8);
+  // The file is preallocated with zeros, and no real body is empty.
   if (bodyBytes === 0) return 'padding';
+  // The checksum does not cover the length, so a flipped bit could otherwise cause a huge allocation.
   if (bodyBytes < 0 || bodyBytes > maxBodyBytes) return 'unreasonable-length';
   const entryBytes = bodyBytes + ENTRY_OVERHEAD_BYTES;
   if (window.ensure(startBytes, entryBytes) < entryBytes) return 'partial-entry';
+  // `ensure` may have moved the window.
   const { memory } = window;
   const at = startBytes - window.baseBytes;
   const bodyEnd = at + ENTRY_PREFIX_BYTES + bodyBytes;
   if (memory[bodyEnd] !== END_OF_ENTRY) return 'partial-entry';
+  // Adler-32 fills only the lower half of the 64-bit field.
   const hasValidChecksum =
     memory.readUInt32BE(at) === 0 && memory.readUInt32BE(at + 4) === adler32(memory, at + ENTRY_PREFIX_BYTES, bodyEnd);
   return hasValidChecksum ? startBytes + entryBytes : 'checksum';
 }
 
 /**
- * Decides whether an offset without a valid entry is the end of the log or corruption. The result depends on
- * `tail.kind`, which describes the bytes from that offset to the end of the file:
- *
- * - `clean` (only zeros): the result is `padding`, whatever `stopReason` is.
- * - `torn` (nonzero bytes, but no valid entry): an interrupted write. For `padding` and `partial-entry`, the result is
- *   `stopReason` itself. An entry that looks written but is invalid is a `torn-entry` if truncation is allowed, and
- *   corruption otherwise.
- * - `entries-follow`: a `torn-batch` if truncation is allowed and a sector before the next valid entry was never
- *   written. Otherwise it is corruption, because the entry was once complete and may have been acknowledged.
- * - `undecided`: corruption, because a torn write cannot be confirmed.
+ * Zoowalk only: decides whether an offset without a valid entry is the end of the log or corruption, from the bytes
+ * that follow it (`tail`). A write that a power loss interrupted was never acknowledged and can be discarded. An entry
+ * that was damaged later may have been acknowledged, and discarding it would lose that write.
  * @param mayTruncate whether this is the newest log and the server may truncate what a power loss left incomplete
- * @param isSectorUnwritten whether a sector between this offset and the next valid entry was never written; reads the
- * file
+ * @param isSectorUnwritten whether a sector between this offset and the next valid entry was never written
  * @returns null for corruption
  * @lab 20.2
  */
@@ -140,9 +129,11 @@ export function classifyLogEnd(
 ): TxnLogEnd['reason'] | null {
   if (tail.kind === 'clean') return 'padding';
   if (tail.kind === 'torn') {
+    // No valid entry follows. A visibly incomplete entry ends the log, but one that looks complete needs `mayTruncate`.
     if (stopReason === 'padding' || stopReason === 'partial-entry') return stopReason;
     return mayTruncate ? 'torn-entry' : null;
   }
+  // A later valid entry suggests that this one was once complete, unless the disk wrote a batch's sectors out of order.
   return mayTruncate && tail.kind === 'entries-follow' && isSectorUnwritten(tail.entryBytes) ? 'torn-batch' : null;
 }
 
@@ -188,11 +179,8 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   }
 
   /**
-   * Returns the next entry, or null at the end of the log and on every later call. It never returns an entry that
-   * follows an invalid one: after an error, calling it again throws the same error.
-   *
-   * Once it has returned null, `logEnd` says how the log ends. The constructor sets `logEnd` if the header is missing.
-   * @throws {TxnLogError} if the log is corrupt, or if `readTransactionAt` cannot deserialize a valid entry
+   * Returns the next entry, or null at the end of the log, after which `end` says how it ended.
+   * @throws {TxnLogError} if the log is corrupt, or a valid entry cannot be deserialized
    * @lab 20.3
    */
   next(): TxnLogEntry | null {
@@ -204,24 +192,21 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
       return null;
     }
     const transaction = this.readTransactionAt(startBytes, endBytes);
+    // Advance only now, so that a caller that catches an error cannot skip a transaction.
     this.offset = endBytes;
     this.lastZxid = transaction.header.zxid;
     return { transaction, startBytes, endBytes };
   }
 
   /**
-   * Determines how the log ends at `offset`, where there is no valid entry, by the rules of `classifyLogEnd`. A later
-   * entry counts as valid only if it is within `maxEntryBytes` and newer than the last entry returned. The rest of the
-   * file may be 64 MiB long, so reading it is the cost that matters.
-   *
-   * `needsTruncation` is false only if the rest of the file is known to be empty or all zeros. At the end of the file
-   * there is no rest. If `checkPadding` is off, the bytes after a length of 0 are not examined.
-   * @throws {TxnLogError} if the log is corrupt; create the error with `corruptLogError`
+   * Determines how the log ends at `offset`, where there is no valid entry, by examining the rest of the file.
+   * @throws {TxnLogError} if the log is corrupt
    * @lab 20.4
    */
   private resolveEnd(stopReason: NoEntryReason): TxnLogEnd {
     const endBytes = this.offset;
     if (stopReason === 'end-of-file') return { reason: stopReason, endBytes, needsTruncation: false };
+    // The padding can be 64 MiB long. If it is not read, it is not known to be all zeros, hence `needsTruncation`.
     if (stopReason === 'padding' && !this.checkPadding) return { reason: stopReason, endBytes, needsTruncation: true };
     const tail = classifyTail(this.source, endBytes, this.maxEntryBytes, this.lastZxid);
     const reason = classifyLogEnd(stopReason, tail, this.mayTruncate, (next) =>
@@ -265,9 +250,8 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
   }
 
   /**
-   * Whether power was lost before the header was completely written. That is the case if the header is correct up to
-   * some byte and all zeros from there on, and it is certain that no valid entry follows it. Such a file is deleted
-   * with all of its contents.
+   * Whether power was lost before the header was completely written: it is correct up to some byte, and all zeros from
+   * there on.
    * @param header the first 16 bytes of the file, or the entire file if it is shorter
    * @lab 20.5
    */
@@ -275,6 +259,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
     const expected = txnLogHeader();
     const firstMismatch = header.findIndex((byte, i) => byte !== expected[i]);
     if (firstMismatch >= 0 && header.subarray(firstMismatch).some((byte) => byte !== 0)) return false;
+    // Such a file is deleted, so make sure that it holds no valid entry.
     const tail = classifyTail(this.source, header.length, this.maxEntryBytes, this.lastZxid);
     return tail.kind === 'clean' || tail.kind === 'torn';
   }

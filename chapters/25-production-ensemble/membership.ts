@@ -73,8 +73,8 @@ export class Membership implements QuorumVerifier {
 
   /**
    * Whether these servers are enough to elect a leader or commit a transaction. While a configuration is proposed,
-   * each of the other servers may be using either one, and all of them must accept the set as a quorum. Nothing more
-   * is required. Every configuration has its own quorum rule, which need not be a majority.
+   * other servers may be using either one, so it takes a quorum of each. A majority of their union would not do,
+   * because it could miss a quorum of the old servers.
    *
    * @lab 25.1
    */
@@ -83,17 +83,14 @@ export class Membership implements QuorumVerifier {
   }
 
   /**
-   * Records the leader's newest configuration, which this server is about to acknowledge. Afterward, `proposed` is
-   * that configuration if its version is later than the committed one's, and null otherwise. An earlier proposal never
-   * survives, whatever its version: a quorum elected this leader without knowing it, so it was never committed.
-   *
-   * Other servers rely on the acknowledgment, so no change may take effect before it is durable: a `Membership` that is
-   * constructed from what `store` holds must have the same two configurations. A version identifies a configuration,
-   * and the leader repeats its newest one on every connection. Each save costs an fsync, so avoid needless ones.
+   * Persists the leader's newest configuration before this server acknowledges it. If a crash made it forget the
+   * proposal, it could complete a quorum of the old configuration alone. An earlier proposal is replaced whatever its
+   * version: a quorum elected this leader without knowing it, so it was never committed.
    *
    * @lab 25.2
    */
   propose(configuration: QuorumVerifier): void {
+    // The leader repeats its newest configuration on every connection, and each save costs an fsync.
     if (configuration.version === this.latest.version) return;
     // Even a configuration that is not newer is saved, to overwrite the withdrawn proposal on disk.
     this.store.saveProposed(configuration);
@@ -101,31 +98,28 @@ export class Membership implements QuorumVerifier {
   }
 
   /**
-   * Makes a configuration the committed one, with the same durability as `propose`. This server may have missed its
-   * proposal, or may already know of a later one, which stays pending. `onChange` is called once, and must find the
-   * change complete. A configuration whose version is not later than the committed one's is stale and changes nothing.
+   * Makes a configuration the committed one, so that a quorum of the old one is no longer needed.
    *
    * @lab 25.3
    */
   activate(configuration: QuorumVerifier): void {
     const previous = this.current;
+    // Synchronization can replay a reconfiguration that this server has already applied.
     if (configuration.version <= previous.version) return;
     this.store.saveCommitted(configuration);
     this.current = configuration;
+    // A later proposal stays pending, and with it the joint quorum.
     if (this.next !== null && this.next.version <= configuration.version) this.next = null;
     this.onChange(previous);
   }
 
   /**
-   * Validates a client's reconfiguration on the leader. Only one change may be in progress, because with a third
-   * configuration two quorums could be disjoint. The new configuration must also have a quorum as soon as it is
-   * proposed, or all writes would wait for servers that may never connect.
+   * Validates a client's reconfiguration on the leader.
    * @param expectedVersion the version that the client expects to be committed, or `ANY_CONFIG_VERSION`
    * @param synced the servers that currently log proposals, including this one
    * @param build derives the new configuration from the committed one; it throws if the client's request is invalid
    * @returns the new configuration, which is not proposed yet
-   * @throws {KeeperException} in this order of precedence: ReconfigInProgress; BadVersion if the committed version
-   * differs; any error from `build`; NewConfigNoQuorum
+   * @throws {KeeperException} ReconfigInProgress, BadVersion or NewConfigNoQuorum
    * @lab 25.4
    */
   validateReconfig(
@@ -133,23 +127,22 @@ export class Membership implements QuorumVerifier {
     synced: ReadonlySet<ServerId>,
     build: (committed: QuorumVerifier) => QuorumVerifier,
   ): QuorumVerifier {
+    // One change at a time: with a third configuration, two quorums could be disjoint.
     if (this.next !== null) throw KeeperException.of(ErrorCode.ReconfigInProgress);
     if (expectedVersion !== ANY_CONFIG_VERSION && expectedVersion !== this.current.version)
       throw KeeperException.of(ErrorCode.BadVersion);
     const configuration = build(this.current);
+    // Once it is proposed, every write needs a quorum of it, and would wait for servers that may never connect.
     if (!configuration.containsQuorum(synced)) throw KeeperException.of(ErrorCode.NewConfigNoQuorum);
     return configuration;
   }
 
   /**
-   * The server that leads once the proposed configuration is committed. If none is proposed, it is the current leader.
-   *
-   * A server can lead only if it has nonzero weight in the new configuration. The current leader stays if it can, unless
-   * its quorum addresses change (`hasSameQuorumAddresses`). Otherwise a successor avoids an election: of the followers
-   * in `acknowledged` that can lead, the most up-to-date one, with the highest ID breaking a tie. If there is none, the
-   * result is the current leader.
-   * @param leader the current leader
-   * @param acknowledged the last zxid that each follower has on disk. It has no entry for the leader
+   * The server that leads once the proposed configuration is committed. The current leader stays if it keeps its vote
+   * and its quorum addresses. Otherwise it names the most up-to-date voter of the new configuration, which saves an
+   * election. Safety does not depend on the choice, because the successor still goes through discovery.
+   * @param acknowledged the last zxid that each follower has on disk
+   * @returns the current leader if there is no successor
    * @lab 25.5
    */
   designatedLeader(leader: ServerId, acknowledged: ReadonlyMap<ServerId, Zxid>): ServerId {
@@ -209,8 +202,7 @@ export class Membership implements QuorumVerifier {
 }
 
 /**
- * Whether a server has the same quorum addresses (the `quorum` field of each of its addresses) in both configurations.
- * The order of the addresses does not matter. The server is a member of `after`; if it is new, the result is false.
+ * Whether a server accepts learners at the same addresses in both configurations, in any order.
  *
  * @lab 25.5
  */
@@ -226,12 +218,9 @@ const quorumAddressKey = (server: QuorumServer | undefined): string =>
     .join();
 
 /**
- * Returns the servers after a change, in any order: all of `joining`, and those of `servers` that are neither leaving
- * nor replaced. A joining server replaces any server with the same ID, whether or not that ID is also leaving, which is
- * how a server's role or ports are changed. Removing an unknown server has no effect.
- *
- * A joining server must not share an address (`addressesOf`) with any other server in the result.
- * @throws {KeeperException} BadArguments if it does
+ * Returns the servers after an incremental change. A joining server replaces one with the same ID, which is how a
+ * server's role or ports are changed.
+ * @throws {KeeperException} BadArguments if a joining server shares an address with another server
  * @lab 25.6
  */
 export function applyMembershipChange(
@@ -242,6 +231,7 @@ export function applyMembershipChange(
   const after = new Map([...servers].map((server) => [server.id, server]));
   for (const id of leaving) after.delete(id);
   for (const server of joining) after.set(server.id, server);
+  // Check the result, so that a new server can take over the address of one that is leaving.
   for (const joiner of joining) {
     const joinerAddresses = new Set(addressesOf(joiner));
     for (const other of after.values()) {

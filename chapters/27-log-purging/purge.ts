@@ -44,9 +44,9 @@ export type PurgeReason =
   | 'outdated';
 
 /**
- * Finds the newest valid snapshots, reading no more snapshots than necessary.
- * @param count the number of valid snapshots to find
- * @returns the valid snapshots, newest first; fewer than `count` if there are not enough
+ * Finds the newest `count` valid snapshots, newest first. If invalid ones counted, a few snapshots that a full disk cut
+ * short would make the purge delete the last good one.
+ *
  * @lab 27.1
  */
 export async function findNewestValidSnapshots(dirs: PurgeableDirs, count: number): Promise<SnapshotFileName[]> {
@@ -59,10 +59,11 @@ export async function findNewestValidSnapshots(dirs: PurgeableDirs, count: numbe
 }
 
 /**
- * Classifies each snapshot with one of the reasons in `PurgeReason`.
+ * A snapshot is outdated if it is older than all retained ones. A newer one that is not retained is left alone, because
+ * the server may still be writing it.
  * @param snapshots newest first
- * @param retained the valid snapshots among them that must be kept, newest first; never empty
- * @returns one decision per snapshot, in the reverse order of `snapshots`
+ * @param retained the valid snapshots to keep, newest first
+ * @returns one decision per snapshot, oldest first
  * @lab 27.2
  */
 export function classifySnapshots(
@@ -78,11 +79,10 @@ export function classifySnapshots(
 }
 
 /**
- * Classifies each log. A log is named after its first zxid, and the name does not reveal its last. The last log that
- * starts at or before `oldestZxid` is therefore assumed to continue past it.
+ * A log is named after its first zxid, so the last log that starts at or before the oldest retained snapshot may hold
+ * the transactions that follow that snapshot. Only the logs before it are outdated.
  * @param logs oldest first
- * @param oldestZxid the zxid of the oldest retained snapshot, which reflects every transaction up to and including it
- * @returns one decision per log, oldest first
+ * @param oldestZxid the zxid of the oldest retained snapshot
  * @lab 27.3
  */
 export function classifyLogs(logs: readonly LogFileName[], oldestZxid: Zxid): PurgeDecision[] {
@@ -91,12 +91,9 @@ export function classifyLogs(logs: readonly LogFileName[], oldestZxid: Zxid): Pu
 }
 
 /**
- * Classifies the files that exist right now. Files may have been created or deleted since the snapshots were verified,
- * because the server keeps running, and an ensemble member may even replace all of its data with the leader's.
+ * Classifies the files that exist now. Zoowalk only: the result is in the order of deletion, snapshots before the logs
+ * that they need and each oldest first, so that a power loss in between leaves every remaining snapshot usable.
  * @param validSnapshots the snapshots that were found valid, newest first
- * @param retainCount the number of valid snapshots to keep
- * @returns one decision per file, in an order in which the outdated files can safely be deleted; an empty array if
- * fewer than `retainCount` valid snapshots exist
  * @lab 27.4
  */
 export function planPurge(
@@ -105,16 +102,16 @@ export function planPurge(
   retainCount: number,
 ): PurgeDecision[] {
   const names = new Set(snapshots.map(({ name }) => name));
+  // The server keeps running, so a snapshot may have disappeared since it was verified.
   const retained = validSnapshots.filter(({ name }) => names.has(name)).slice(0, retainCount);
   const oldest = retained[retainCount - 1];
+  // Zoowalk only: with too few valid snapshots, delete nothing. The old files may be needed for a repair.
   if (oldest === undefined) return [];
   return [...classifySnapshots(snapshots, retained), ...classifyLogs(logs, oldest.zxid)];
 }
 
 /**
- * Deletes the outdated files, one at a time. The directories may change during any wait for the disk, and a file must
- * be outdated at the moment when it is deleted. The cost that matters is the number of snapshots read.
- * @param retainCount the number of valid snapshots to keep
+ * Keeps the newest `retainCount` valid snapshots and their logs, and deletes the older files, one at a time.
  * @param isStopped once this returns true, no further file is deleted
  * @returns the deleted files, in deletion order
  * @throws {DiskError} (as a rejection) if a disk operation fails, which ends the purge
@@ -129,6 +126,8 @@ export async function purge(
   const removed: PurgeDecision['file'][] = [];
   for (const { file, reason } of planPurge(dirs, validSnapshots, retainCount)) {
     if (reason !== 'outdated') continue;
+    // Zoowalk only: a learner can replace all of its files with the leader's snapshot at any time. That snapshot may
+    // have a lower zxid, so the old plan could delete the only good files.
     const isPlanValid = validSnapshots.every((valid) => dirs.snapshots.some(({ name }) => name === valid.name));
     if (!isPlanValid || isStopped()) break;
     await dirs.remove(file);
@@ -171,11 +170,9 @@ export class Autopurge {
   }
 
   /**
-   * Purges now, and schedules the next purge to start `intervalMs` after this one started, or immediately if this one
-   * took longer. If the purge succeeds and has deleted any files, logs their names in one info message. A disk failure
-   * is logged as an error and does not change the schedule. The timer must not keep the process alive, and none may be
-   * set after `stop`.
-   * @returns a promise that resolves when this purge has finished, and never rejects
+   * Purges now, and then schedules the next purge, so that two never overlap. A failure is only logged, because one
+   * disk error should not disable purging until the disk is full.
+   *
    * @lab 27.6
    */
   async run(): Promise<void> {
@@ -189,7 +186,9 @@ export class Autopurge {
       log.error('cannot purge old logs and snapshots; retrying at the next interval', error);
     }
     if (this.isStopped) return;
+    // Measured from the start of this purge, so that the schedule does not drift.
     const remainingMs = Math.max(0, startMs + this.intervalMs - clock.monotonicMs());
+    // The last argument keeps the timer from holding the process open.
     this.timer = clock.schedule(remainingMs, () => void this.run(), true);
   }
 }

@@ -50,16 +50,15 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Handles a decision, and acknowledges it to the sender with `done`. By then the decision must be durable, and a
-   * commit applied. A transaction is applied only after its commit is durable, and only once, although the same
-   * decision may arrive several times and from several senders, even while it is being persisted. Each copy gets its
-   * own `done`. An abort may arrive for a transaction that is still unknown.
+   * Phase 2: persists the decision, applies a commit, and replies `done`. The coordinator repeats its decision until it
+   * gets that reply, so every copy is acknowledged, but only the first is applied.
    *
    * @lab 28.1
    */
   async onDecision(from: string, transaction: string, decision: Decision): Promise<void> {
     if (!this.isDecided(transaction)) {
       await this.deps.persist({ kind: decision, transaction });
+      // Another copy may have been applied during the write.
       if (!this.isDecided(transaction)) {
         this.states.set(transaction, decision);
         if (decision === 'commit') this.resource.apply(transaction);
@@ -75,9 +74,8 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Waits for the decision after a yes vote. Each time `DECISION_REQUEST_INTERVAL_MS` has elapsed and the decision is
-   * still unknown, sends `ask` to all other members. The coordinator may have crashed after informing only some of
-   * them.
+   * Asks all other members for the decision, again and again until it is known. The coordinator may have crashed after
+   * informing only some of them. There is no timeout, because a participant in doubt cannot decide on its own.
    * @param members the coordinator and all participants
    * @lab 28.2
    */
@@ -90,11 +88,10 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Handles a request to vote, and replies `yes` or `no` to the sender. A new transaction gets `yes` if the resource
-   * can commit it. That vote must be backed by a durable `promise`, and leaves this participant waiting for the
-   * decision (`awaitDecision`). A `no` must be backed by a durable `abort`. Whatever the resource says, a transaction
-   * that is aborted by the time of the reply gets `no`, and one that is already promised or committed gets `yes`.
-   * @param members the coordinator and all participants
+   * Phase 1: votes `yes` if the resource can commit the transaction, and otherwise aborts it and votes `no`. The vote
+   * is persisted before it is sent, because the coordinator may commit on the strength of a `yes`, even if this
+   * participant crashes. A request for a known transaction is answered from its state.
+   * @param members the coordinator and all participants, logged so that a restarted participant can still ask them
    * @lab 28.3
    */
   async onPrepare(from: string, transaction: string, members: readonly string[]): Promise<void> {
@@ -111,15 +108,14 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Handles an `ask` from a participant that is in doubt. Replies with the decision, unless this participant is in
-   * doubt too, in which case it sends nothing. A transaction that it has not voted on cannot have committed, so the
-   * reply is `abort`. The sender acts on the reply, so nothing that this participant does later may contradict it, even
-   * after a crash.
+   * Answers a participant that is in doubt with the decision. If this one is in doubt too, it sends nothing.
    *
    * @lab 28.4
    */
   async onDecisionRequest(from: string, transaction: string): Promise<void> {
     if (!this.states.has(transaction)) {
+      // Without this participant's vote, the transaction cannot have committed, so it is safe to abort. Logging that
+      // first keeps this participant from voting yes on a delayed `prepare`, even after a crash.
       await this.deps.persist({ kind: 'abort', transaction });
       if (!this.states.has(transaction)) this.states.set(transaction, 'abort');
     }
@@ -128,10 +124,8 @@ export class Participant implements ProtocolNode<CommitMessage> {
   }
 
   /**
-   * Restores the state from `deps.recoveredEntries` after a crash, so that every earlier vote and reply still holds,
-   * and a transaction in doubt is still waiting for its decision. A decision is final, regardless of any later entries
-   * for that transaction. The resource's state was in memory, so each committed transaction is applied again, once, in
-   * the order of the `commit` entries.
+   * Replays the log after a crash. A promise without a decision means that this participant is still in doubt, so it
+   * resumes asking. The resource's state was in memory, so committed transactions are applied again.
    *
    * @lab 28.5
    */
@@ -139,6 +133,7 @@ export class Participant implements ProtocolNode<CommitMessage> {
     const inDoubt = new Map<string, readonly string[]>();
     for (const entry of this.deps.recoveredEntries) {
       const { transaction } = entry;
+      // Concurrent handlers can log further entries after a decision, but the first decision is final.
       if (this.isDecided(transaction)) continue;
       if (entry.kind === 'promise') {
         this.states.set(transaction, 'promised');

@@ -1,21 +1,20 @@
 /**
- * Zab's discovery phase, and the quorum that ends synchronization. A quorum promises to reject all earlier leaders and
- * then persists the new leader's history. After that, the epoch belongs to this leader alone, and the history that it
- * started with cannot be lost.
+ * Zab's discovery phase, and the quorum that ends synchronization. An *epoch* is one leader's term. A quorum promises
+ * to reject all earlier leaders and then persists the new leader's history. After that, the epoch belongs to this
+ * leader alone, and the history that it started with cannot be lost.
  *
- *     learner                                  leader
+ *     learner (follower or observer)           leader
  *     FOLLOWERINFO: its accepted epoch    →    `getEpochToPropose`     picks an epoch above all accepted ones
  *     `acceptEpoch`                       ←    `negotiateEpoch`        LEADERINFO: proposes that epoch
  *     ACKEPOCH: its promise and history   →    `waitForEpochAck`       checks that no history is more recent
  *     ACK of NEWLEADER (chapter 16)       →    `waitForNewLeaderAck`   the leader may extend the history
  *
  * Each step completes when a quorum has taken it. The leader takes the steps too, and counts like any other server. A
- * learner that connects later takes the same steps without waiting. The leader already has its own history, so it sets
- * its current epoch at the end of discovery, while a learner does so after NEWLEADER.
+ * learner that connects later takes the same steps without waiting.
  *
- * Writing an epoch file blocks the server for two fsyncs, so a server avoids writes that change nothing. If a write
- * fails, the call that attempted it is rejected, and no caller or packet may act as if it had succeeded. The other
- * calls that need the write, including later ones, may wait, retry it or be rejected.
+ * Every server keeps two epochs on disk (epochs.ts). Its *accepted* epoch is the highest that it has promised to join,
+ * and its *current* epoch is that of the last leader whose history it has persisted. The leader already has its own
+ * history, so it sets its current epoch at the end of discovery, while a learner does so after NEWLEADER.
  *
  * Invariants: no epoch has two leaders, and every epoch starts with all writes that were acknowledged in earlier ones.
  *
@@ -59,10 +58,9 @@ export class QuorumBarrier {
   }
 
   /**
-   * Records that a server has reached the step. The barrier completes as soon as the servers that have reached it are a
-   * quorum, as the verifier defines it. Any server may be added, any number of times.
-   * @param onQuorum runs only in the call that completes the barrier, and must have returned before anything can observe
-   * the completion. Its error propagates. Whether a later call then tries again is unspecified
+   * Records that a server has reached the step, and releases the waiting servers once they form a quorum.
+   * @param onQuorum runs just before they are released. Callers persist an epoch in it, so if it throws, the barrier
+   * stays closed and no packet announces an epoch that a crash could undo
    * @lab 29.1
    */
   add(id: ServerId, onQuorum: () => void = () => {}): void {
@@ -100,30 +98,27 @@ export class NewEpoch {
   }
 
   /**
-   * Records that a server has connected. The new epoch is decided at the moment when a quorum has, and never changes. It
-   * is the lowest epoch that the leader and every server that has connected by then, voter or not, could still accept
-   * for the first time. No caller may learn it while a crash could make the leader forget that it has accepted it.
-   * @param acceptedEpoch the highest epoch that the server has accepted
-   * @returns the new epoch, once it is decided
+   * Chooses the new epoch once a quorum has connected: the highest epoch that any of these servers has accepted, plus
+   * one. Every established epoch was accepted by a quorum, which overlaps this one, so the new epoch is above them all.
+   * @param acceptedEpoch the highest epoch that the connecting server has accepted
    * @throws {DiskError} (as a rejection)
    * @lab 29.2
    */
   async getEpochToPropose(id: ServerId, acceptedEpoch: bigint): Promise<bigint> {
     if (acceptedEpoch > this.maxAcceptedEpoch) this.maxAcceptedEpoch = acceptedEpoch;
+    // The leader accepts the epoch itself, on disk, before it proposes it. A latecomer cannot change it.
     this.learnerInfos.add(id, () => this.epochs.setAccepted(this.maxAcceptedEpoch + 1n));
     await this.learnerInfos.complete;
     return this.epochs.accepted;
   }
 
   /**
-   * Records that a server has accepted the new epoch. The step is complete once a quorum has promised this epoch to this
-   * leader, with no history more recent than the leader's. Histories are ordered by current epoch, then by last zxid.
-   *
-   * Following makes a server discard whatever the leader lacks. So a server with a more recent history, voter or not, is
-   * rejected while the step is incomplete. A server that arrives later is never rejected.
-   * @param stateSummary null if the server had already accepted this epoch, possibly from another leader
-   * @returns resolves once the step is complete and the new epoch is the leader's current epoch on disk
-   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError`, immediately, if the server is rejected
+   * Counts a server's promise (ACKEPOCH), and waits until a quorum has promised without being ahead of the leader.
+   * Every committed transaction is on some server of that quorum, so the leader has them all, and makes the new epoch
+   * its current one. A server that is ahead is rejected, because synchronizing it could erase a committed write.
+   * @param stateSummary the server's history; null if it had already accepted this epoch. Such a server waits but is
+   * not counted, because another leader may have counted it
+   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the server is ahead of the leader
    * @lab 29.3
    */
   async waitForEpochAck(id: ServerId, stateSummary: StateSummary | null): Promise<void> {
@@ -140,13 +135,11 @@ export class NewEpoch {
   }
 
   /**
-   * Runs the leader's side of discovery with a learner that has just connected and reported its accepted epoch. Every
-   * learner is sent one LEADERINFO, as early as possible, and replies with an ACKEPOCH or closes the connection. It may
-   * reconnect any number of times, even while the call for an earlier connection still waits for a reply that is lost.
-   * @returns the new epoch and the last zxid that the learner reported, once the leader may synchronize the learner, which
-   * can make it discard transactions
-   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the connection closes, the learner replies
-   * with another packet, or `waitForEpochAck` rejects it
+   * The leader's side of discovery with one learner: proposes the new epoch in a LEADERINFO, and reads the ACKEPOCH.
+   * @param acceptedEpoch the epoch from the learner's FOLLOWERINFO
+   * @returns the new epoch, and the learner's last zxid, from which synchronization starts
+   * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the connection closes, or the learner sends
+   * another packet or is ahead of the leader
    * @lab 29.4
    */
   async negotiateEpoch(
@@ -158,6 +151,7 @@ export class NewEpoch {
     channel.send(encodePacket({ type: PacketType.leaderInfo, epoch }));
     const reply = decodePacket(await channel.readPacket(), 'learner');
     if (reply.type !== PacketType.ackEpoch) throw unexpectedPacket(reply, PacketType.ackEpoch);
+    // Synchronization can make the learner discard transactions, so it has to wait for the promises of a quorum.
     await this.waitForEpochAck(id, toStateSummary(reply));
     return { epoch, lastZxid: reply.lastZxid };
   }
@@ -173,7 +167,7 @@ export class NewEpoch {
 }
 
 /**
- * Whether the first history is more recent than the second.
+ * Histories are ordered as in the election: by current epoch, then by last zxid.
  *
  * @lab 29.3 helper
  */
@@ -183,25 +177,21 @@ const isMoreRecent = (summary: StateSummary, other: StateSummary): boolean =>
 const formatStateSummary = ({ epoch, zxid }: StateSummary): string => `epoch ${epoch} and zxid 0x${hex(zxid)}`;
 
 /**
- * The history that an ACKEPOCH reports; null if the learner had already accepted the epoch, or reports the zxid -1, as an
- * Apache server does after it has lost its disk.
+ * The history that an ACKEPOCH reports; null if the learner had already accepted the epoch, or reports the zxid -1, as
+ * an Apache server does after it has lost its disk.
  */
 function toStateSummary({ currentEpoch, lastZxid }: AckEpochPacket): StateSummary | null {
   return currentEpoch === null || lastZxid === NO_PACKET_ZXID ? null : { epoch: currentEpoch, zxid: lastZxid };
 }
 
 /**
- * The learner's side of discovery: answers the leader's LEADERINFO with an ACKEPOCH, the promise never to follow a leader
- * of an earlier epoch. The server must keep every promise that it has sent, even if it crashes at any point. It refuses
- * a leader only if a promise requires that.
- *
- * The ACKEPOCH reports this server's history, which discovery does not change: `lastZxid` and its current epoch. Two
- * leaders may propose the same epoch, and each counts every ACKEPOCH whose `currentEpoch` is not null. So `currentEpoch`
- * is null exactly if another leader may already have counted this server for the epoch, judging by the epoch files.
+ * The learner's side of discovery: answers the leader's LEADERINFO with an ACKEPOCH, the promise never to follow a
+ * leader of an earlier epoch. Once a quorum has promised, no earlier leader can get a new proposal committed. The
+ * ACKEPOCH also reports how recent this server's history is: its current epoch and `lastZxid`.
  * @param lastZxid the last transaction that this server has, or wants to keep
  * @returns the new epoch
- * @throws {ChannelError | DiskError} (as a rejection, with nothing sent) a `ChannelError` if the connection closes, or
- * the leader sends another packet or is refused
+ * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the connection closes, or the leader sends
+ * another packet or an epoch below the accepted one
  * @lab 29.5
  */
 export async function acceptEpoch(channel: HandshakeChannel, epochs: Epochs, lastZxid: Zxid): Promise<bigint> {
@@ -212,7 +202,10 @@ export async function acceptEpoch(channel: HandshakeChannel, epochs: Epochs, las
   if (epoch < accepted) {
     throw new ChannelError(`proposed epoch ${epoch}, but this server has already accepted epoch ${accepted}`);
   }
+  // Persist the promise before sending it, so that a crash cannot undo it.
   if (epoch > accepted) epochs.setAccepted(epoch);
+  // Two prospective leaders can choose the same epoch. A repeated promise is marked with null and is not counted, so at
+  // most one of them gets a quorum.
   const currentEpoch = epoch > accepted ? current : null;
   channel.send(encodePacket({ type: PacketType.ackEpoch, lastZxid, currentEpoch }));
   return epoch;

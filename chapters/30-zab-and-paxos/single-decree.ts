@@ -78,10 +78,8 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   // ------------------------------------------------------------------------------------------- acceptor
 
   /**
-   * Phase 1, as an acceptor. Replies `promise` if `ballot` is higher than every ballot promised so far, and otherwise
-   * `refuse`, with the highest ballot promised. A promise reports the latest proposal that this server has accepted,
-   * and binds it never to accept a lower ballot. Both must hold for requests that arrive while the disk is busy, and
-   * after a crash. Log writes are expensive: a request needs at most one.
+   * Phase 1, as an acceptor: promises never to accept a lower ballot, and reports the last proposal that it has
+   * accepted, which may have been chosen. A refusal tells the proposer which ballot it has to beat.
    *
    * @lab 30.1
    */
@@ -90,15 +88,16 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
       this.deps.send(from, { kind: 'refuse', ballot, promised: this.promised });
       return;
     }
+    // Set before the write, so that no lower ballot is accepted while the disk is busy. The reply follows the write, so
+    // that a crash cannot undo the promise.
     this.promised = ballot;
     await this.deps.persist({ kind: 'promise', ballot });
     this.deps.send(from, { kind: 'promise', ballot, accepted: this.accepted });
   }
 
   /**
-   * Phase 2, as an acceptor. If this server has promised a higher ballot, replies `refuse`, with the highest ballot
-   * promised. Otherwise accepts the proposal, which is the ballot together with the value, and replies `accepted`. That
-   * reply also counts as a promise of `ballot`, and no crash may undo it.
+   * Phase 2, as an acceptor: accepts the proposal unless it has promised a higher ballot, and replies once that is
+   * durable.
    *
    * @lab 30.2
    */
@@ -107,6 +106,7 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
       this.deps.send(from, { kind: 'refuse', ballot, promised: this.promised });
       return;
     }
+    // Its PREPARE may never have arrived. Without this, a delayed ACCEPT of a lower ballot could overwrite the value.
     this.promised = ballot;
     this.accepted = { ballot, value };
     await this.deps.persist({ kind: 'accept', ballot, value });
@@ -122,12 +122,8 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * Starts a new attempt, unless `chosen` is set, and immediately sends `prepare` to all servers, including itself. The
-   * ballot's last two digits are the server's position in `servers`, counting from 1. It can be any such number above
-   * every ballot that this server has promised, and every one that it has started or seen in a refusal since it booted.
-   *
-   * Nothing else restarts a stalled attempt. The next one must start by itself, `RETRY_DELAY_MS` plus a jitter from
-   * `random` after the latest one started, and no sooner.
+   * Phase 1, as a proposer: sends `prepare` to all servers, with a ballot above all that this server has started,
+   * promised or seen in a refusal.
    *
    * @lab 30.3
    */
@@ -135,24 +131,26 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
     this.timer?.cancel();
     if (this.chosen !== null) return;
     const round = Math.floor(Math.max(this.highestBallot, this.promised) / BALLOT_STRIDE) + 1;
+    // The last two digits identify the server, so two proposers never use the same ballot.
     const ballot = round * BALLOT_STRIDE + this.servers.indexOf(this.deps.name) + 1;
     this.highestBallot = ballot;
     this.attempt = { ballot, promises: new Map(), accepted: new Set(), value: null };
     this.broadcast({ kind: 'prepare', ballot });
+    // Retry if this attempt stalls. The jitter keeps two proposers from preempting each other forever.
     const delayMs = RETRY_DELAY_MS + this.random.integer(RETRY_DELAY_MS);
     this.timer = this.deps.clock.schedule(delayMs, () => this.startBallot());
   }
 
   /**
-   * Handles a promise. As soon as more than half of the servers have promised the current attempt's ballot, sends
-   * `accept` to all servers. Its value is that of the highest-ballot proposal that they have reported, or this server's
-   * preferred value if they have reported none. A ballot never has a second value, and sending `accept` again wastes
-   * messages.
+   * Phase 2, as a proposer: once a majority has promised, asks all servers to accept a value. It adopts the reported
+   * proposal with the highest ballot, because if any value has been chosen, it is that one. It is free to propose its
+   * own value only if the majority has accepted nothing.
    *
    * @lab 30.4
    */
   onPromise(from: string, ballot: number, accepted: AcceptedProposal | null): void {
     const { attempt } = this;
+    // A ballot has only one value, so promises that arrive after it was selected are ignored.
     if (attempt === null || attempt.ballot !== ballot || attempt.value !== null) return;
     attempt.promises.set(from, accepted);
     if (!this.isMajority(attempt.promises.size)) return;
@@ -166,14 +164,14 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   }
 
   /**
-   * Handles an `accepted` reply. As soon as more than half of the servers have replied to the current attempt's
-   * `accept`, the value is chosen, and this server sends `chosen` to all servers, including itself. It may repeat the
-   * announcement. A reply that arrives before that `accept` was sent dates from before a crash, and does not count.
+   * Once a majority has accepted the current ballot, its value is chosen, and this server announces it. Acceptances of
+   * different ballots do not add up, even for the same value.
    *
    * @lab 30.5
    */
   onAccepted(from: string, ballot: number): void {
     const { attempt } = this;
+    // A reply that arrives before this attempt's ACCEPT was sent dates from before a crash.
     if (attempt === null || attempt.ballot !== ballot || attempt.value === null) return;
     attempt.accepted.add(from);
     if (this.isMajority(attempt.accepted.size)) this.broadcast({ kind: 'chosen', value: attempt.value });

@@ -1,8 +1,15 @@
 /**
  * Crash recovery: loads the newest valid snapshot and replays the transaction logs on top of it.
  *
- * The result contains every acknowledged transaction, and each transaction is applied completely or not at all. If the
- * files cannot guarantee that, recovery fails rather than returning partial data.
+ *     snapshot.23    everything up to zxid 0x23, and perhaps parts of later transactions
+ *     log.1          transactions 0x1 to 0x20     not read
+ *     log.21         transactions 0x21 to 0x32    replayed from 0x24
+ *
+ * A snapshot is *fuzzy*, because the server keeps applying transactions while it writes one. Replay repairs that:
+ * transactions are idempotent, so applying them again in order gives the same tree.
+ *
+ * Invariant: the result contains every acknowledged transaction, and each transaction is applied completely or not at
+ * all. Zoowalk only: recovery fails whenever the files show that some are missing. Apache's server often starts anyway.
  *
  * @apache server.persistence.FileTxnSnapLog#restore
  */
@@ -47,12 +54,8 @@ export interface RecoveryResult extends TreeAndSessions {
 const MAX_ZXID = zxid(2n ** 63n - 1n);
 
 /**
- * Recovers a server's data as of the last logged transaction, or as of `settings.upTo`. Without a snapshot, the history
- * starts from a fresh tree without sessions. The result's digest counts are those of one `DigestVerifier` that has seen
- * the whole replay, including its end (`finish`), and that warns through `log`. Every log that exists when
- * recovery starts counts for `isNew` and `noSnapshotError`, even one that was never written.
- * @throws {RecoveryError} `noSnapshotError` if there are logs but no snapshot, unless `trustEmptySnapshot` is set. Also
- * thrown if there are snapshots but none is usable, or if a gap or a skipped snapshot shows that data is missing
+ * Rebuilds a server's tree and sessions from disk, as of the last logged transaction or `settings.upTo`.
+ * @throws {RecoveryError} if no snapshot is usable, or the files show that data is missing
  * @throws {TxnLogError} if a log is corrupt
  * @lab 32.6
  */
@@ -60,8 +63,10 @@ export function recover(disk: Disk, log: Log, settings: RecoverySettings): Recov
   const files = new DataFiles(disk, log, settings);
   const loaded = loadNewestSnapshot(files, log, settings);
   const hasLogs = files.logs.length > 0;
+  // A new server writes a snapshot before it logs anything, so logs without one mean that files were lost.
   if (!loaded && hasLogs && !settings.trustEmptySnapshot) throw noSnapshotError(settings);
   const data = loaded ?? { tree: DataTree.fresh(settings), sessionTimeoutsMs: new Map<SessionId, number>() };
+  // The files record digests (hashes) of the tree. A replayed tree that does not match them causes a warning.
   const digests = new DigestVerifier(data.tree, loaded?.digest ?? null, (message) => log.warn(message));
   const replay = new LogReplay(data, loaded !== null, digests, settings.upTo);
   replayLogs(files, replay);
@@ -77,6 +82,7 @@ export function recover(disk: Disk, log: Log, settings: RecoverySettings): Recov
     digestsCompared: digests.compared,
     digestMismatches: digests.mismatches,
     isNew: !loaded && !hasLogs,
+    // A snapshot's digest names the last transaction that had been applied when the snapshot was finished.
     isComplete: (loaded?.digest?.zxid ?? 0n) <= lastProcessedZxid,
   };
 }
@@ -88,13 +94,11 @@ export interface NewestSnapshot extends LoadedSnapshot {
 }
 
 /**
- * Loads the newest usable snapshot. Each unusable one is skipped with a warning, because an older snapshot plus more of
- * the log yields the same tree. `files.load` reports an unusable snapshot, and the reason, by throwing a
- * `RecoveryError`. Any other error says nothing about the snapshot and must propagate. Loading a snapshot is the most
- * expensive part of recovery, so none may be loaded needlessly.
- * @param settings if `upTo` is set, snapshots with a higher zxid are treated as if they did not exist
+ * Tries the snapshots from newest to oldest, and returns the first one that loads. Skipping a corrupt one is safe,
+ * because an older snapshot plus more of the log yields the same tree.
+ * @param settings if `upTo` is set, snapshots with a higher zxid are ignored
  * @returns null if there is no snapshot
- * @throws {RecoveryError} `noValidSnapshotError`, with the number tried, if there are snapshots but none is usable
+ * @throws {RecoveryError} if there are snapshots but none is usable
  * @lab 32.1
  */
 export function loadNewestSnapshot(
@@ -108,6 +112,7 @@ export function loadNewestSnapshot(
     try {
       return { ...files.load(file), skipped: snapshots.slice(0, index) };
     } catch (error) {
+      // Zoowalk only: any other error, such as a denied permission, does not show that the snapshot is corrupt.
       if (!(error instanceof RecoveryError)) throw error;
       log.warn(`skipping an unusable snapshot: ${error.message}`);
     }
@@ -117,14 +122,12 @@ export function loadNewestSnapshot(
 }
 
 /**
- * Checks that no transaction is missing between `last` and `next`. Within an epoch (the high 32 bits of a zxid), zxids
- * are consecutive, and a zxid that was already covered may appear again. A later epoch, not necessarily the next one,
- * starts with a counter (the low 32 bits) of 1. A counter of 0 follows without a gap only when the previous zxid's
- * counter overflows, which happens on a standalone server.
+ * Checks that no transaction is missing between `last` and `next`. Zxids are consecutive within an epoch, so a jump
+ * means that committed writes were lost. Zoowalk only: the check also applies right after the snapshot, and a new epoch
+ * has to start with the counter 1.
  * @param last the last zxid in the data; null if it is unknown because there never was a snapshot
- * @param next the next zxid in the logs
  * @param path the log that contains `next`
- * @throws {RecoveryError} `logGapError` if there is a gap
+ * @throws {RecoveryError} if there is a gap
  * @lab 32.2
  */
 export function checkNoGap(last: Zxid | null, next: Zxid, path: string): void {
@@ -166,24 +169,21 @@ export class LogReplay {
   }
 
   /**
-   * Processes the next transaction from the logs. Replays it if the snapshot may lack it and it is not after `upTo`,
-   * provided that no transaction is missing before it. A fuzzy snapshot may already contain its effects: that is
-   * harmless, and an operation that fails for this reason is not an error. Each replayed transaction, even a
-   * repeated one, is counted and reported to `digests` once it has been applied.
-   *
-   * `lastTimeMs` and `lastSessions` cover every transaction, whether replayed or not. Update `lastSessions` with
-   * `recordSessionId` when a session is created or closed.
+   * Replays a logged transaction, unless it precedes `firstZxid` or follows `upTo`. There is no need to find out
+   * whether the fuzzy snapshot already has its effects, because applying it again is harmless.
    * @param path the log that contains the transaction, for messages
    * @throws {RecoveryError} if a transaction is missing before this one
    * @lab 32.3
    */
   add(transaction: Transaction, path: string): void {
     const { header, body, digest } = transaction;
+    // Skipped transactions count here too, so that the server never issues a session ID twice.
     if (header.time > this.lastTimeMs) this.lastTimeMs = header.time;
     if (body.type === OpCode.createSession || body.type === OpCode.closeSession)
       recordSessionId(this.lastSessions, header.clientId);
     if (header.zxid < this.firstZxid || header.zxid > this.upTo) return;
     checkNoGap(this.last, header.zxid, path);
+    // This can fail, for example on creating a znode that the snapshot already has. The rest of the replay corrects it.
     applyTransaction(this.data, transaction);
     this.digests.onTxnApplied(header.zxid, digest, path);
     this.count++;
@@ -196,13 +196,14 @@ export class LogReplay {
 }
 
 /**
- * Feeds the logs to `replay`, starting with the one that may contain its first transaction. A log is named after its
- * first zxid and extends to the start of the next log. Only the last log may end in a torn write. A power loss can
- * leave further logs after it that were never written; `files` can remove those.
+ * Feeds the logs to `replay`. A log is named after its first zxid, so the first one needed is the last that starts at
+ * or before `replay.firstZxid`. Zoowalk only: a torn write is tolerated in the last log alone, because the server
+ * starts a new log only once the previous one is durable.
  *
  * @lab 32.4
  */
 export function replayLogs(files: Pick<DataFiles, 'logs' | 'replay' | 'removeUnwrittenLogs'>, replay: LogReplay): void {
+  // A power loss can leave a log that was created but never written, which would be mistaken for the last one.
   files.removeUnwrittenLogs();
   const logs = logsFrom(files.logs, replay.firstZxid);
   for (const file of logs)
@@ -210,12 +211,11 @@ export function replayLogs(files: Pick<DataFiles, 'logs' | 'replay' | 'removeUnw
 }
 
 /**
- * Checks that the logs reach at least as far as every skipped snapshot: the zxid in a snapshot's name was acknowledged,
- * even if the file is corrupt. The exception is a zxid whose low 32 bits are zero, which marks the start of an epoch
- * and is not a transaction.
+ * Zoowalk only: checks that the replay got as far as every skipped snapshot. Even if the file is corrupt, the zxid in
+ * its name proves that the history once reached that point.
  * @param skipped newest first
  * @param lastZxid the last zxid that was recovered
- * @throws {RecoveryError} `missingLogTailError`, naming the newest snapshot that proves that transactions are missing
+ * @throws {RecoveryError} if the end of the log is missing
  * @lab 32.5
  */
 export function checkLogCoversSkippedSnapshots(
@@ -223,6 +223,7 @@ export function checkLogCoversSkippedSnapshots(
   skipped: readonly SnapshotFileName[],
   lastZxid: Zxid,
 ): void {
+  // A zxid with the counter 0 marks the start of an epoch. It is not a transaction, so no log contains it.
   const later = skipped.find(({ zxid: last }) => last > lastZxid && (last & 0xffff_ffffn) !== 0n);
   if (later) throw missingLogTailError(settings, later.name, lastZxid);
 }

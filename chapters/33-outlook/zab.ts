@@ -19,8 +19,9 @@ import {
 } from '#33-outlook/capstone/zab-api.js';
 
 /**
- * Called when the election has chosen this server. The election can be wrong: another server may lead at the same time,
- * or have a more recent history.
+ * Starts leading, when the election has chosen this server. The election can be wrong, so discovery checks that no
+ * other leader has the same epoch and that no server of a quorum has a more recent history.
+ *
  * @lab 33.1
  */
 export function createLeader(host: LeaderHost): ZabLeader {
@@ -28,7 +29,8 @@ export function createLeader(host: LeaderHost): ZabLeader {
 }
 
 /**
- * Called when this server has connected to the one that it believes to be the leader. The follower speaks first.
+ * Starts following, when this server has connected to its prospective leader, by sending FOLLOWERINFO.
+ *
  * @lab 33.1
  */
 export function createFollower(host: FollowerHost): ZabFollower {
@@ -52,9 +54,9 @@ class Leader implements ZabLeader {
   private readonly host: LeaderHost;
   private readonly peers = new Map<ServerId, Peer>();
   private phase: 'collecting' | 'discovery' | 'synchronization' | 'broadcast' = 'collecting';
-  /** While collecting, the lowest epoch that is above all accepted ones. */
+  /** The new epoch. While collecting, the highest accepted epoch so far plus one. */
   private epoch: bigint;
-  /** The servers that have completed the current phase. The leader has always done its part. */
+  /** The followers that have completed the current phase. The leader always counts in addition to them. */
   private readonly votes = new Set<ServerId>();
   private readonly outstanding: Txn[] = [];
   private durableZxid = NO_ZXID;
@@ -147,8 +149,8 @@ class Leader implements ZabLeader {
     const peer = this.peer(id);
     const { snapshotZxid, log } = host.storage;
     const delivered = log.filter(({ zxid }) => zxid <= this.deliveredZxid);
+    // The follower has this transaction too: both histories start with the initial history of its last epoch.
     const commonZxid = delivered.findLast(({ zxid }) => zxid <= peer.lastZxid)?.zxid ?? snapshotZxid;
-    // The follower has that transaction: both histories start with the initial history of the follower's last epoch.
     if (peer.lastZxid < snapshotZxid) host.send(id, { type: 'SNAP', snapshot: host.takeSnapshot() });
     else {
       host.send(id, commonZxid === peer.lastZxid ? { type: 'DIFF' } : { type: 'TRUNC', zxid: commonZxid });
@@ -253,7 +255,8 @@ class Follower implements ZabFollower {
   }
 
   /**
-   * Synchronization and broadcast use the same messages. Deliveries are invisible until UPTODATE.
+   * Handles the messages of synchronization and broadcast, which are the same. Clients see nothing until UPTODATE.
+   *
    * @lab 33.2
    */
   private onHistory(message: LeaderMessage): void {

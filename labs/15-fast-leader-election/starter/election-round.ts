@@ -11,8 +11,8 @@
  * epoch. A `Vote` holds a candidate, a round and its sender's state, and travels in a *notification*. Two votes match
  * (`sameVote`) if they name the same leader and epoch and, while either sender is looking, the same zxid and round.
  *
- * A *configuration* (`QuorumVerifier`) lists the voters and decides which sets of them are quorums: normally majorities,
- * but voters can have weights. One configuration is active, or two while the membership is changing.
+ * A *configuration* (`QuorumVerifier`) lists the voters and decides which sets of them are quorums: normally
+ * majorities, but voters can have weights. One configuration is active, or two while the membership is changing.
  *
  * Invariants: within a round, a vote is only replaced by a better one; votes from different rounds never elect a
  * new leader together; the winner has a quorum in every active configuration.

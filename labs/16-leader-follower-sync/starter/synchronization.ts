@@ -12,7 +12,7 @@
  *     leader   DIFF | TRUNC | SNAP and a snapshot, PROPOSAL, COMMIT …   the history
  *     leader   NEWLEADER                                                the history is complete: persist it
  *     learner  ACK                                                      it is durable
- *     leader   PROPOSAL, COMMIT …                                       new transactions, possibly also before NEWLEADER
+ *     leader   PROPOSAL, COMMIT …                                       new transactions, possibly before NEWLEADER
  *     leader   UPTODATE                                                 a quorum has the history: serve clients
  *     learner  ACK
  *

@@ -155,8 +155,8 @@ export class NewEpoch {
 const formatStateSummary = ({ epoch, zxid }: StateSummary): string => `epoch ${epoch} and zxid 0x${hex(zxid)}`;
 
 /**
- * The history that an ACKEPOCH reports; null if the learner had already accepted the epoch, or reports the zxid -1, as an
- * Apache server does after it has lost its disk.
+ * The history that an ACKEPOCH reports; null if the learner had already accepted the epoch, or reports the zxid -1, as
+ * an Apache server does after it has lost its disk.
  */
 function toStateSummary({ currentEpoch, lastZxid }: AckEpochPacket): StateSummary | null {
   return currentEpoch === null || lastZxid === NO_PACKET_ZXID ? null : { epoch: currentEpoch, zxid: lastZxid };
