@@ -1,4 +1,5 @@
 import { relative } from 'node:path';
+import { formatTable } from '#runtime/table.js';
 import { type Benchmark, type BenchPlan, benchmarks, type PartialResults } from './command/benchmarks.node.js';
 import {
   createCommand,
@@ -39,8 +40,8 @@ async function run(args: string[], options: Options): Promise<void> {
     return;
   }
   if (options.list) {
-    console.log(`${'page'.padEnd(12)}the fixed plan behind the published figures`);
-    for (const [name, { summary }] of benchmarks) console.log(`${name.padEnd(12)}${summary}`);
+    const rows = [...benchmarks].map(([name, { summary }]) => [name, summary]);
+    console.log(formatTable([['page', 'the fixed plan behind the published figures'], ...rows]).join('\n'));
     return;
   }
   const names = selectedNames(args, options);

@@ -1,6 +1,7 @@
 /** `npm run trace`: watches Apache ZooKeeper's real server take the path of a tour, beside Zoowalk. */
 import { Command, Option } from 'commander';
 import { integerBetween, parseSeconds } from '#runtime/node/option-parsers.node.js';
+import { formatTable } from '#runtime/table.js';
 import { createClassArchive } from '#tests/peers/java.node.js';
 import { assertJdkInstalled, resolveJavaPeers } from '#tests/peers/maven.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
@@ -74,10 +75,11 @@ async function run(name: string | undefined, options: Options): Promise<void> {
 
 async function list(): Promise<void> {
   const all = await Promise.all(scenarioNames().map(async (name) => ({ name, ...(await loadScenario(name)) })));
-  const width = Math.max(...all.map(({ name }) => name.length));
-  console.log(theme.bold(`Ch  ${'Scenario'.padEnd(width)}  What it traces`));
-  for (const { chapter, name, title } of all.toSorted((a, b) => a.chapter - b.chapter))
-    console.log(`${String(chapter).padStart(2)}  ${theme.name(name.padEnd(width))}  ${title}`);
+  const header = ['Ch', 'Scenario', 'What it traces'].map(theme.bold);
+  const rows = all
+    .toSorted((a, b) => a.chapter - b.chapter)
+    .map(({ chapter, name, title }) => [chapter, theme.name(name), title]);
+  console.log(formatTable([header, ...rows], { align: ['right', 'left'] }).join('\n'));
   console.log('\nStart with:  npm run trace write');
 }
 

@@ -1,9 +1,10 @@
 /** The report's tables for workloads: throughput in a closed loop, and latency percentiles in an open loop. */
 import { median } from '#runtime/median.js';
+import { formatTable, type Row } from '#runtime/table.js';
 import { isSustained, type LoadResult } from '../load/load-plan.js';
 import type { BenchResults, MeasurementSeries, Settings } from '../results.js';
 import { formatTopology, isStandalone } from '../servers/topology.js';
-import { column, formatCount, formatTable, formatThreeDigits, type Row, ratioCell, ratioTitle } from './table.js';
+import { column, formatCount, formatThreeDigits, ONE_LABEL, ratioCell, ratioTitle } from './table.js';
 
 /** A load generator that uses more than this fraction of a core may be the bottleneck. */
 const BUSY_GENERATOR_CORES = 0.85;
@@ -59,7 +60,7 @@ function closedLoopLines({ servers, loads }: BenchResults): string[] {
     ['', '', 'p50', 'p99', 'p99.9', 'server', 'load'],
     ['', 'ops/s', 'µs', 'µs', 'µs', 'cores', 'cores', ratioTitle(servers)],
   ];
-  return ['', ...formatTable([...header, ...rows], 1)];
+  return ['', ...formatTable([...header, ...rows], ONE_LABEL)];
 }
 
 function openLoopLines({ servers, loads }: BenchResults, rate: number): string[] {
@@ -86,7 +87,7 @@ function openLoopLines({ servers, loads }: BenchResults, rate: number): string[]
   return [
     `Open loop at ${rate} requests/s. Latency is in ms, from when a request was due.`,
     '',
-    ...formatTable([header, ...rows], 1),
+    ...formatTable([header, ...rows], ONE_LABEL),
     ...(isAllSustained
       ? []
       : [

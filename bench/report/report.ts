@@ -1,6 +1,7 @@
 /** Formats benchmark results as text tables, with medians and the range of each ratio. */
 
 import { median } from '#runtime/median.js';
+import { formatTable, type Row } from '#runtime/table.js';
 import type {
   BenchResults,
   ClientResult,
@@ -24,11 +25,11 @@ import {
   column,
   formatCount,
   formatSpread,
-  formatTable,
   formatThreeDigits,
-  type Row,
+  ONE_LABEL,
   ratioCell,
   ratioTitle,
+  TWO_LABELS,
 } from './table.js';
 
 type Servers = readonly string[];
@@ -48,7 +49,7 @@ export function formatReport(results: BenchResults): string {
     lock && lockLines(lock),
     storage && storageLines(servers, storage),
     successors && ['ZooKeeper and its successors. Medians of all rounds.', '', ...successorLines(successors)],
-    micro.length > 0 && formatTable([['', 'calls/s', '±', 'ns'], ...micro.map(microRow)], 1),
+    micro.length > 0 && formatTable([['', 'calls/s', '±', 'ns'], ...micro.map(microRow)], ONE_LABEL),
     isCeilingLeftOut(results) && [
       'The ceiling server is left out where it does not apply: it runs only fanout',
       'and standalone workloads without TLS.',
@@ -144,7 +145,7 @@ function spreadTable<Result>(
       return [i === 0 ? name : '', server, formatThreeDigits(median(values)), range, ratioCell(rounds, i, value)];
     }),
   );
-  return formatTable([['', '', 'median', 'min..max', ratioTitle(servers)], ...rows]);
+  return formatTable([['', '', 'median', 'min..max', ratioTitle(servers)], ...rows], TWO_LABELS);
 }
 
 function memoryLines(servers: Servers, memory: readonly MemoryResult[]): string[] {
@@ -159,7 +160,7 @@ function memoryLines(servers: Servers, memory: readonly MemoryResult[]): string[
   return [
     'Memory per idle session and per watch: resident set and, for Java, live heap.',
     '',
-    ...formatTable([['', '', 'count', 'seconds', 'RSS B', 'heap B'], ...rows]),
+    ...formatTable([['', '', 'count', 'seconds', 'RSS B', 'heap B'], ...rows], TWO_LABELS),
   ];
 }
 
@@ -180,7 +181,7 @@ function clientLines(clients: readonly MeasurementSeries<ClientResult>[]): strin
   return [
     'Clients on one server, by operation and requests in flight. Medians of rounds.',
     '',
-    ...formatTable([['', '', 'ops/s', 'RSS B/watch', 'ours / this client'], ...rows]),
+    ...formatTable([['', '', 'ops/s', 'RSS B/watch', 'ours / this client'], ...rows], TWO_LABELS),
   ];
 }
 
@@ -204,7 +205,7 @@ function lockLines({ name, rounds }: MeasurementSeries<LockResult>): string[] {
   return [
     'Time from the first release until all waiters have held the lock. Medians.',
     '',
-    ...formatTable([...header, ...rows]),
+    ...formatTable([...header, ...rows], TWO_LABELS),
   ];
 }
 
@@ -232,7 +233,7 @@ function storageLines(servers: Servers, { name, rounds }: MeasurementSeries<Stor
       metricRow(`${tool}, CPU s`, (result) => result.tools[tool]?.cpuSeconds),
     ]),
   ];
-  return [`A server with ${name}. Medians of all rounds.`, '', ...formatTable(rows, 1)];
+  return [`A server with ${name}. Medians of all rounds.`, '', ...formatTable(rows, ONE_LABEL)];
 }
 
 /** Formats a Markdown table, as shown in chapter 33. */

@@ -1,22 +1,10 @@
-/** Lays out the report's tables, and formats their numbers and ratios. */
+/** Formats the numbers and ratios in the report's tables. */
+import type { TableOptions } from '#runtime/table.js';
 import { ratioSpread, type Spread } from './statistics.js';
 
-export type Row = readonly string[];
-
-/**
- * Makes each column as wide as its widest cell, and omits empty ones.
- * @param textColumns the number of leading columns that are aligned left
- */
-export function formatTable(rows: readonly Row[], textColumns = 2): string[] {
-  const columns = Math.max(...rows.map((row) => row.length));
-  const widths = Array.from({ length: columns }, (_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)));
-  const padded = (row: Row): string[] =>
-    widths.flatMap((width, i) => {
-      const cell = row[i] ?? '';
-      return width === 0 ? [] : i < textColumns ? cell.padEnd(width) : cell.padStart(width);
-    });
-  return rows.map((row) => padded(row).join('  ').trimEnd());
-}
+/** Labels are aligned left, and the numbers after them right. */
+export const ONE_LABEL: TableOptions = { align: ['left', 'right'] };
+export const TWO_LABELS: TableOptions = { align: ['left', 'left', 'right'] };
 
 /** The title of a column with the ratio of the first server to the server in each row. */
 export function ratioTitle([first, ...others]: readonly string[]): string {

@@ -1,4 +1,8 @@
 /** Finds the name that a misspelled one was meant to be. */
+import editDistance from 'leven';
+
+// Students' files may import it from here.
+export { editDistance };
 
 const MAX_TYPOS = 2;
 
@@ -17,18 +21,4 @@ export function similarName(name: string, candidates: readonly string[]): string
 export function suggestion(name: string, candidates: readonly string[]): string {
   const similar = similarName(name, candidates);
   return similar === undefined ? '' : `. Did you mean ${similar}?`;
-}
-
-/** The number of characters to insert, delete or replace (the Levenshtein distance). */
-export function editDistance(from: string, to: string): number {
-  let previous = Array.from({ length: to.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= from.length; i++) {
-    const row = [i];
-    for (let j = 1; j <= to.length; j++) {
-      const substitutionCost = (previous[j - 1] as number) + (from[i - 1] === to[j - 1] ? 0 : 1);
-      row.push(Math.min(substitutionCost, (previous[j] as number) + 1, (row[j - 1] as number) + 1));
-    }
-    previous = row;
-  }
-  return previous[to.length] as number;
 }

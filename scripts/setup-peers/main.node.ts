@@ -1,5 +1,6 @@
 /** `npm run setup:peers`: installs the third-party programs that the tests, demos and benchmarks run against. */
 import { Command } from 'commander';
+import { formatTable } from '#runtime/table.js';
 import { APPLICATIONS, isPomResolved } from '#tests/peers/jars.node.js';
 import { isMavenInstalled, resolveJavaPeers } from '#tests/peers/maven.node.js';
 import { missingPeers, type Peer, peers } from '#tests/peers/peers.node.js';
@@ -44,9 +45,8 @@ function installMissingPackages(): void {
 }
 
 function printVersions(): void {
-  const all = Object.values<Peer>(peers);
-  const width = Math.max(...all.map(({ title }) => title.length));
-  console.log(['Peers:', ...all.map((peer) => `  ${peer.title.padEnd(width)}  ${describeVersion(peer)}`)].join('\n'));
+  const rows = Object.values<Peer>(peers).map((peer) => [peer.title, describeVersion(peer)]);
+  console.log(['Peers:', ...formatTable(rows, { indent: '  ' })].join('\n'));
 }
 
 function describeVersion(peer: Peer): string {

@@ -3,21 +3,12 @@
  * the base path.
  */
 import { once } from 'node:events';
-import { createReadStream, statSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { basename, extname, join, sep } from 'node:path';
+import { join } from 'node:path';
 import { pipeline } from 'node:stream';
-
-const CONTENT_TYPES: Readonly<Record<string, string>> = {
-  '.html': 'text/html; charset=utf-8',
-  '.js': 'text/javascript',
-  '.css': 'text/css',
-  '.json': 'application/json',
-  '.png': 'image/png',
-  '.svg': 'image/svg+xml',
-  '.woff2': 'font/woff2',
-};
+import serveStatic from 'serve-static';
 
 export interface StaticServer {
   /** Includes the base path, without its trailing slash. */
@@ -50,28 +41,33 @@ export async function serveDirectory(
   { host, port, substitute }: ServerOptions = DEFAULTS,
 ): Promise<StaticServer> {
   const basePath = baseUrl.slice(0, -1);
+  // Not sirv, which ends the process if a new build removes a file between its stat and its read.
+  const serveFile = serveStatic(directory, {
+    dotfiles: 'allow',
+    etag: false,
+    lastModified: false,
+    setHeaders(response) {
+      if (isAsset(response.req.url ?? '')) response.setHeader('cache-control', 'max-age=3600');
+    },
+  });
   const respond = (request: IncomingMessage, response: ServerResponse): void => {
     const { pathname, search } = new URL((request.url ?? '/').replace(/^[/\\]+/, '/'), 'http://localhost');
     const path = pathname.slice(basePath.length);
-    // Asset names contain a content hash, so they can be cached.
-    const isAsset = path.startsWith('/assets/');
-    const answer = substitute(path, !isAsset && !/^\/(data\/|img\/|search-index)/.test(path));
+    const answer = substitute(path, !isAsset(path) && !/^\/(data\/|img\/|search-index)/.test(path));
     response.setHeader('cache-control', 'no-store');
     if (answer !== null) {
       response.writeHead(answer.status, { 'content-type': answer.type }).end(answer.body);
       return;
     }
-    const file = `${pathname}/`.startsWith(baseUrl) ? resolveFile(directory, decodeURIComponent(path)) : null;
-    if (file !== null && basename(file) === 'index.html' && !/\/(index\.html)?$/.test(pathname)) {
-      response.writeHead(301, { location: `${pathname}/${search}` }).end();
-      return;
-    }
-    const servedFile = file ?? join(directory, '404.html');
-    response.statusCode = file === null ? 404 : 200;
-    response.setHeader('content-type', CONTENT_TYPES[extname(servedFile)] ?? 'application/octet-stream');
-    if (file !== null && isAsset) response.setHeader('cache-control', 'max-age=3600');
-    // The browser may leave, and a new build may remove the file. Either only ends this response.
-    pipeline(createReadStream(servedFile), response, () => {});
+    // Throws if an escape is malformed, which serve-static would treat as a missing file.
+    decodeURIComponent(path);
+    const notFound = (): void => {
+      response.writeHead(404, { 'content-type': 'text/html; charset=utf-8' });
+      // The browser may leave, and a new build may remove the file. Either only ends this response.
+      pipeline(createReadStream(join(directory, '404.html')), response, () => {});
+    };
+    if (!`${pathname}/`.startsWith(baseUrl)) notFound();
+    else serveFile(Object.assign(request, { originalUrl: pathname + search, url: path || '/' }), response, notFound);
   };
   const server = createServer((request, response) => {
     try {
@@ -96,16 +92,5 @@ function urlHostOf(host: string): string {
   return host.includes(':') ? `[${host}]` : host;
 }
 
-function resolveFile(directory: string, path: string): string | null {
-  const base = join(directory, path);
-  if (!`${base}${sep}`.startsWith(join(directory, sep))) return null;
-  return [base, join(base, 'index.html')].find(isFile) ?? null;
-}
-
-function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
-}
+/** Asset names contain a content hash, so they can be cached. */
+const isAsset = (path: string): boolean => path.startsWith('/assets/');

@@ -1,4 +1,5 @@
 /** Formats the story of a run for a terminal with 80 columns. */
+import { formatTable } from '#runtime/table.js';
 
 const WIDTH = 80;
 const LINE = new RegExp(String.raw`\S.{0,${WIDTH - 1}}(?=\s|$)|\S+`, 'g');
@@ -23,9 +24,7 @@ export class Narrator {
 
   /** @param rows the first is the header */
   table(rows: readonly (readonly string[])[]): void {
-    const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0));
-    const lines = rows.map((row) => `  ${row.map((cell, column) => cell.padEnd(widthOf(column))).join('  ')}`);
-    this.print(`\n${lines.map((line) => line.trimEnd()).join('\n')}`);
+    this.print(`\n${formatTable(rows, { indent: '  ' }).join('\n')}`);
   }
 }
 

@@ -2,6 +2,7 @@
  * Formats the summary of a differential run: what was compared, and how often each rule and known difference applied.
  */
 
+import { formatTable } from '#runtime/table.js';
 import type { DifferentialRunner } from '#tests/differential/differential-runner.node.js';
 import { knownDifferences } from '#tests/differential/known-differences.js';
 import { normalizationRules } from '#tests/differential/normalize.js';
@@ -14,21 +15,21 @@ export function formatDifferentialReport({
   steps,
   replyCounts,
 }: RunStatistics): string {
-  const formatRow = (count: number, name: string, reason: string): string =>
-    `  ${String(count).padStart(8)}  ${name.padEnd(20)} ${reason}`;
+  const replies = [...replyCounts]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([about, { succeeded, failed }]) => [succeeded, failed, about]);
+  const rules = Object.entries(normalizationRules).map(([name, reason]) => [
+    normalizationCounts.get(name as never) ?? 0,
+    name,
+    reason,
+  ]);
+  const differences = knownDifferences.map(({ factId, reason }) => [explained.get(factId) ?? 0, factId, reason]);
   return [
     `${steps} steps. Successful and failed requests:`,
-    ...[...replyCounts]
-      .sort(([a], [b]) => (a < b ? -1 : 1))
-      .map(
-        ([about, { succeeded, failed }]) =>
-          `  ${String(succeeded).padStart(8)}  ${String(failed).padStart(8)}  ${about}`,
-      ),
+    ...formatTable(replies, { align: ['right', 'right', 'left'], indent: '  ' }),
     'Normalized:',
-    ...Object.entries(normalizationRules).map(([name, reason]) =>
-      formatRow(normalizationCounts.get(name as never) ?? 0, name, reason),
-    ),
+    ...formatTable(rules, { align: ['right', 'left'], indent: '  ' }),
     'Known differences:',
-    ...knownDifferences.map(({ factId, reason }) => formatRow(explained.get(factId) ?? 0, factId, reason)),
+    ...formatTable(differences, { align: ['right', 'left'], indent: '  ' }),
   ].join('\n');
 }

@@ -9,7 +9,7 @@ const round: RoundResult = { seed: 7, faults: [fault], history, peakRssBytes: 90
 test('the report adds up the rounds, and fits 80 columns', () => {
   const slower = { ...round, faults: [{ ...fault, recoveryMs: 3400, inconclusive: 'the machine was busy' }] };
   const lines = formatReport([round, slower]).split('\n');
-  expect(lines).toContain('fsync-follower-short           2             1             3.4 s');
+  expect(lines).toContain('fsync-follower-short         2             1             3.4 s');
   expect(lines).toContain('Operations:      200 acknowledged writes, 100 reads');
   expect(lines.at(-1)).toBe('PASSED');
   for (const line of [...lines, formatProgress(fault)]) expect(line.length).toBeLessThanOrEqual(80);

@@ -1,4 +1,5 @@
 /** The output of the fault test. Progress lines and tables fit 80 columns. */
+import { formatTable } from '#runtime/table.js';
 import type { HistoryCounts } from '#tests/faults/history-check.js';
 import { MIB, RECOVERY_LIMIT_MS, RSS_LIMIT_BYTES } from '#tests/faults/limits.js';
 import type { FaultResult, RoundResult } from '#tests/faults/round.node.js';
@@ -26,20 +27,19 @@ export function formatReport(rounds: readonly RoundResult[]): string {
   const rows = [...new Set(faults.map(({ name }) => name))].sort().map((name) => {
     const results = faults.filter((result) => result.name === name);
     const inconclusive = results.filter((result) => result.inconclusive !== null).length;
-    return formatRow(
+    return [
       name,
       results.length,
       inconclusive,
       formatSeconds(Math.max(...results.map(({ recoveryMs }) => recoveryMs))),
-    );
+    ];
   });
   const peakRssBytes = Math.max(0, ...rounds.map((round) => round.peakRssBytes));
   const rss = peakRssBytes === 0 ? 'not measured (needs /proc)' : `${Math.round(peakRssBytes / MIB)} MiB`;
   const failure = failureOf(rounds);
   const passed = rounds.filter(({ history }) => history !== null).length;
   return [
-    formatRow('fault', 'survived', 'inconclusive', 'slowest recovery'),
-    ...rows,
+    ...formatTable([['fault', 'survived', 'inconclusive', 'slowest recovery'], ...rows], { align: ['left', 'right'] }),
     '',
     `Rounds passed:   ${passed} of ${rounds.length}`,
     ...(passed === 0 ? [] : historyLines(rounds)),
@@ -58,8 +58,5 @@ const historyLines = (rounds: readonly RoundResult[]): string[] => [
 
 const total = (rounds: readonly RoundResult[], key: keyof HistoryCounts): number =>
   rounds.reduce((sum, { history }) => sum + (history?.[key] ?? 0), 0);
-
-const formatRow = (name: string, survived: number | string, inconclusive: number | string, recovery: string): string =>
-  `${name.padEnd(22)}${String(survived).padStart(10)}${String(inconclusive).padStart(14)}${recovery.padStart(18)}`;
 
 const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;

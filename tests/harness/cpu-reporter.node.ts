@@ -1,5 +1,6 @@
 /** A Vitest reporter that prints the test files that took the most CPU time, which is what limits CI. */
 import type { Reporter, TestModule } from 'vitest/node';
+import { formatTable } from '#runtime/table.js';
 
 declare module 'vitest' {
   interface TaskMeta {
@@ -19,6 +20,7 @@ export default class CpuReporter implements Reporter {
       .sort((a, b) => b.seconds - a.seconds)
       .slice(0, MAX_FILES);
     if (slowest.length > 0) console.log('CPU time of the slowest files:');
-    for (const { path, seconds } of slowest) console.log(`${seconds.toFixed(0).padStart(5)} s  ${path}`);
+    const rows = slowest.map(({ path, seconds }) => [`${seconds.toFixed(0)} s`, path]);
+    for (const line of formatTable(rows, { align: ['right', 'left'], indent: '  ' })) console.log(line);
   }
 }

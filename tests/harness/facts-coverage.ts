@@ -1,4 +1,5 @@
 /** Aggregates the proofs of individual tests into a per-chapter fact coverage table. */
+import { formatTable } from '#runtime/table.js';
 import type { ExcludedFact, Fact } from '#tests/harness/facts.node.js';
 
 /** One fact proved by one passing test. */
@@ -53,23 +54,16 @@ export function coverageByChapter(
 
 /** Formats the table as lines, ending with a row of totals. */
 export function formatCoverageTable(chapters: readonly ChapterCoverage[]): string[] {
-  const sum = (of: (chapter: ChapterCoverage) => number) => chapters.reduce((total, chapter) => total + of(chapter), 0);
-  const total = {
-    chapter: 'all',
-    rows: sum((c) => c.rows),
-    provedHere: sum((c) => c.provedHere),
-    provedAgainstApache: sum((c) => c.provedAgainstApache),
-    leftOut: sum((c) => c.leftOut),
-    open: sum((c) => c.unprovedIds.length),
-  };
-  const width = Math.max('chapter'.length, ...chapters.map((c) => c.chapter.length));
-  const formatRow = (chapter: string, ...cells: (string | number)[]) =>
-    [chapter.padEnd(width), ...cells.map((cell) => String(cell).padStart(10))].join('');
-  return [
-    formatRow('chapter', 'rows', 'proved', '+ Apache', 'excluded', 'open'),
-    ...chapters.map((c) =>
-      formatRow(c.chapter, c.rows, c.provedHere, c.provedAgainstApache, c.leftOut, c.unprovedIds.length),
-    ),
-    formatRow(total.chapter, total.rows, total.provedHere, total.provedAgainstApache, total.leftOut, total.open),
-  ];
+  const columns = Object.values(COUNTS);
+  const rows = chapters.map((each) => [each.chapter, ...columns.map((count) => count(each))]);
+  const totals = columns.map((count) => chapters.reduce((total, each) => total + count(each), 0));
+  return formatTable([['chapter', ...Object.keys(COUNTS)], ...rows, ['all', ...totals]], { align: ['left', 'right'] });
 }
+
+const COUNTS: Readonly<Record<string, (chapter: ChapterCoverage) => number>> = {
+  rows: ({ rows }) => rows,
+  proved: ({ provedHere }) => provedHere,
+  '+ Apache': ({ provedAgainstApache }) => provedAgainstApache,
+  excluded: ({ leftOut }) => leftOut,
+  open: ({ unprovedIds }) => unprovedIds.length,
+};

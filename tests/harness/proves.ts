@@ -4,8 +4,8 @@
  *
  * The coverage table is built from these calls at run time, so there is no separate list to maintain.
  */
+import { closestMatch } from 'leven';
 import { TestRunner } from 'vitest';
-import { editDistance } from '#runtime/spelling.js';
 import { type Fact, readFacts } from '#tests/harness/facts.node.js';
 
 declare module 'vitest' {
@@ -43,14 +43,5 @@ function factsById(): ReadonlyMap<string, Fact> {
 
 /** Returns the ID with the smallest edit distance. */
 export function nearestId(id: string, ids: Iterable<string>): string {
-  let nearest = '(none)';
-  let minDistance = Number.POSITIVE_INFINITY;
-  for (const candidate of ids) {
-    const distance = editDistance(id, candidate);
-    if (distance < minDistance) {
-      minDistance = distance;
-      nearest = candidate;
-    }
-  }
-  return nearest;
+  return closestMatch(id, [...ids]) ?? '(none)';
 }

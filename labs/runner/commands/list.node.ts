@@ -1,5 +1,6 @@
 /** `npm run lab`: lists the labs and the learner's progress. */
 import { existsSync } from 'node:fs';
+import { formatTable } from '#runtime/table.js';
 import { type Lab, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
@@ -24,13 +25,13 @@ export function list(labs: readonly Lab[], flags: ListFlags): void {
   }
   const theme = terminalTheme(flags);
   const { symbols, terminal } = theme;
-  const titleWidth = Math.max(...rows.map(({ title }) => title.length));
-  const lines = rows.map(({ number, title, state, points, of, effortMinutes, after }) => {
+  const cells = rows.map(({ number, title, state, points, of, effortMinutes, after }) => {
     const symbol = state === 'passed' ? theme.good(symbols.passed) : theme.dim(symbols.open);
     const score = state === 'not begun' ? `${effortMinutes.join(' to ')} min` : `${points} of ${of} points`;
     const prerequisites = after.length > 0 ? `after ${after.join(', ')}` : '';
-    return `  ${symbol} ${theme.bold(number)}  ${title.padEnd(titleWidth)}  ${score.padEnd(15)} ${prerequisites}`.trimEnd();
+    return [`${symbol} ${theme.bold(number)}`, title, score, prerequisites];
   });
+  const lines = formatTable(cells, { indent: '  ' });
   const next = rows.find(({ state }) => state !== 'passed');
   const advice =
     next === undefined

@@ -12,7 +12,6 @@ import { debug } from './debug.node.js';
 import { doctor } from './doctor.node.js';
 import { diff, reset, solution, update } from './file-commands.node.js';
 import { hint } from './hint.node.js';
-import { list } from './list.node.js';
 import { picture } from './picture.node.js';
 import { run, watch } from './run.node.js';
 import { serve } from './serve.node.js';
@@ -109,7 +108,11 @@ export function createProgram(labs: readonly Lab[]): Command {
 
   addCommand('list', 'list the labs and your progress')
     .option('--json', 'print JSON')
-    .action((options) => list(labs, options));
+    .action(async (options) => {
+      // It needs a package that may be missing, which `requirePackages` must report first.
+      const { list } = await import('./list.node.js');
+      list(labs, options);
+    });
   addCommand('run', 'grade your file')
     .argument('<lab>', 'the lab number', parseLab)
     .option('--check <ids>', 'run only these checks, such as u3 or s1,s2', parseCheckIds)

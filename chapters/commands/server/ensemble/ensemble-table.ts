@@ -2,6 +2,7 @@
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { MemberStatus } from '#08-cluster-startup/status/member-status.js';
 import type { MemberState } from '#commands/server/status.js';
+import { formatTable } from '#runtime/table.js';
 
 export interface MemberRow {
   readonly id: number;
@@ -12,7 +13,7 @@ export interface MemberRow {
   readonly status: MemberStatus | null;
 }
 
-const HEADERS = ['server', 'state', 'epoch', 'last zxid', 'lag', 'clients', 'port', 'pid'];
+const HEADERS = ['  server', 'state', 'epoch', 'last zxid', 'lag', 'clients', 'port', 'pid'];
 const ROLES = { looking: 'looking', leading: 'leader', following: 'follower', observing: 'observer' } as const;
 
 export function memberState({ pid, status }: Pick<MemberRow, 'pid' | 'status'>): MemberState {
@@ -30,19 +31,10 @@ export function formatEnsembleTable(rows: readonly MemberRow[], selectedId: numb
     (zxid, { status }) => (status !== null && status.zxid > zxid ? status.zxid : zxid),
     0n,
   );
-  const lines = rows.map((row) => cellsOf(row, latestZxid as Zxid));
-  const widths = HEADERS.map((title, column) =>
-    Math.max(title.length, ...lines.map((cells) => cells[column]?.length ?? 0)),
-  );
-  const formatRow = (cells: readonly string[], marker: string): string =>
-    `${marker} ${cells.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ')}`.trimEnd();
-  return [
-    formatRow(HEADERS, ' '),
-    ...rows.map(({ id }, index) => formatRow(lines[index] ?? [], id === selectedId ? '>' : ' ')),
-  ].join('\n');
+  return formatTable([HEADERS, ...rows.map((row) => cellsOf(row, latestZxid as Zxid, selectedId))]).join('\n');
 }
 
-function cellsOf(row: MemberRow, latestZxid: Zxid): string[] {
+function cellsOf(row: MemberRow, latestZxid: Zxid, selectedId: number): string[] {
   const { id, clientPort, pid, status } = row;
   const statusCells = status && [
     String(status.epoch),
@@ -51,7 +43,7 @@ function cellsOf(row: MemberRow, latestZxid: Zxid): string[] {
     String(status.connections),
   ];
   return [
-    String(id),
+    `${id === selectedId ? '>' : ' '} ${id}`,
     formatMemberState(row),
     ...(statusCells ?? ['', '', '', '']),
     String(clientPort),
