@@ -2,14 +2,12 @@
  * Builds links to view and edit source files, in the repository from package.json or ZOOWALK_REPOSITORY_URL (for
  * forks). Without a repository, the site serves the sources itself (generate/source-pages.ts).
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { project } from './book';
+import { readProjectFile } from './project-file';
 
 export const repositoryUrl: string | null = process.env.ZOOWALK_REPOSITORY_URL || declaredUrl();
 
 function declaredUrl(): string | null {
-  const { repository } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8'));
+  const { repository } = JSON.parse(readProjectFile('package.json'));
   const url: string | undefined = repository?.url ?? repository;
   return url?.replace(/^git\+/, '').replace(/\.git$/, '') ?? null;
 }

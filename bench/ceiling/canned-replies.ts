@@ -1,11 +1,11 @@
 /** Prebuilt frames with the sizes of a real server's replies to the workloads. Their bodies are zeros. */
 import { Buffer } from 'node:buffer';
-import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { ConnectResponse, ReplyHeader, WatcherEvent } from '#05-jute/records/proto.js';
 import { EventType, KeeperState } from '#06-network-protocol/event-types.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
+import { encodeFrame, LENGTH_BYTES } from '../load/frames.js';
 import { CHILDREN, DATA, MULTI_STEPS, WATCHED_PATH } from '../workloads.js';
 
 export interface CannedReply {
@@ -13,7 +13,6 @@ export interface CannedReply {
   readonly isWrite: boolean;
 }
 
-const LENGTH_BYTES = 4;
 const STAT_BYTES = 68;
 const MULTI_HEADER_BYTES = 9;
 const stringBytes = (text: string): number => LENGTH_BYTES + text.length;
@@ -59,12 +58,4 @@ function reply(kind: 'read' | 'write', bodyBytes: number): CannedReply {
     archive.writeRaw(Buffer.alloc(bodyBytes));
   });
   return { frame, isWrite: kind === 'write' };
-}
-
-function encodeFrame(write: (archive: BinaryOutputArchive) => void): Buffer {
-  const archive = new BinaryOutputArchive();
-  archive.writeInt(0);
-  write(archive);
-  archive.patchInt(0, archive.position - LENGTH_BYTES);
-  return Buffer.from(archive.bytes());
 }

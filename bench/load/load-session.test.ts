@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
 import { afterEach, describe, expect, test } from 'vitest';
-import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { ConnectResponse, GetDataRequest, ReplyHeader } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
@@ -12,6 +11,7 @@ import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { LatencyHistogram } from '#runtime/latency-histogram.js';
 import { CertificateAuthority, type KeyAndCert } from '#tests/fixtures/certificates.node.js';
+import { encodeFrame } from './frames.js';
 import { type LoadCounters, openLoadSession } from './load-session.node.js';
 import { requestTemplate } from './request-ring.js';
 import { Schedule } from './schedule.js';
@@ -132,7 +132,7 @@ describe('LoadSession', () => {
   test.each<[string, RequestHandler, string]>([
     ['a reply with the wrong xid', ({ socket }) => reply(socket, [2]), 'reply has xid 2, expected 1'],
     ['an extra reply', ({ socket }) => reply(socket, [1, 2]), 'unexpected reply with xid 2'],
-    ['a reply that is too short', ({ socket }) => socket.write(framed(() => {})), 'reply too short: 0 bytes'],
+    ['a reply that is too short', ({ socket }) => socket.write(encodeFrame(() => {})), 'reply too short: 0 bytes'],
     ['a closed connection', ({ socket }) => socket.end(), 'the server closed the connection'],
   ])('%s fails the loop', async (_, onRequests, message) => {
     const { session } = await openSessionWithFakeServer(onRequests);
@@ -189,20 +189,12 @@ function reply(socket: Socket, xids: readonly number[], err: number = ErrorCode.
 }
 
 function replyFrame(xid: number, err: number = ErrorCode.OK): Buffer {
-  return framed((archive) => ReplyHeader.write(archive, { xid, zxid: zxid(1n), err }));
+  return encodeFrame((archive) => ReplyHeader.write(archive, { xid, zxid: zxid(1n), err }));
 }
 
 function connectResponse(timeOut: number): Buffer {
   const passwd = Buffer.alloc(16);
-  return framed((archive) =>
+  return encodeFrame((archive) =>
     ConnectResponse.write(archive, { protocolVersion: 0, timeOut, sessionId: sessionId(1n), passwd, readOnly: false }),
   );
-}
-
-function framed(write: (archive: BinaryOutputArchive) => void): Buffer {
-  const archive = new BinaryOutputArchive();
-  archive.writeInt(0);
-  write(archive);
-  archive.patchInt(0, archive.position - 4);
-  return Buffer.from(archive.bytes());
 }

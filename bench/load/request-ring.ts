@@ -8,13 +8,11 @@
  * outstanding requests and the ring has more than K slots, so a slot's previous request has already been answered.
  */
 import { Buffer } from 'node:buffer';
-import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { RecordType } from '#04-serialization/record-type.js';
-import { RequestHeader } from '#05-jute/records/proto.js';
 import { type MultiStep, writeMultiRequest } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import { encodeRequest, LENGTH_BYTES } from './frames.js';
 
-const LENGTH_BYTES = 4;
 const MIN_SLOTS = 128;
 const ASCII_ZERO = 0x30;
 
@@ -41,24 +39,20 @@ export function requestTemplate<T extends { readonly path: string | null }>(
   record: RecordType<T>,
   value: T,
 ): RequestTemplate {
-  const archive = beginFrame(0, type);
-  record.write(archive, value);
-  const frame = endFrame(archive);
+  const frame = encodeRequest(0, type, (archive) => record.write(archive, value));
   return { frame, fixedXid: null, numberFields: findNumberFields(frame, value.path ?? '') };
 }
 
 /** Builds a multi template. The paths of its operations may contain runs of `#` and must be distinct. */
 export function multiTemplate(steps: readonly MultiStep[]): RequestTemplate {
-  const archive = beginFrame(0, OpCode.multi);
-  writeMultiRequest(archive, steps);
-  const frame = endFrame(archive);
+  const frame = encodeRequest(0, OpCode.multi, (archive) => writeMultiRequest(archive, steps));
   const numberFields = steps.flatMap(({ record }) => findNumberFields(frame, record.path ?? ''));
   return { frame, fixedXid: null, numberFields };
 }
 
 /** Builds a template for a request without a body. */
 export function headerOnlyTemplate(type: OpCode, fixedXid: number | null = null): RequestTemplate {
-  return { frame: endFrame(beginFrame(fixedXid ?? 0, type)), fixedXid, numberFields: [] };
+  return { frame: encodeRequest(fixedXid ?? 0, type), fixedXid, numberFields: [] };
 }
 
 export class RequestRing {
@@ -139,18 +133,6 @@ function writeLastDigits(buffer: Buffer, frameStart: number, field: NumberField,
     buffer[at] = ASCII_ZERO + rest - quotient * 10;
     rest = quotient;
   }
-}
-
-function beginFrame(xid: number, type: OpCode): BinaryOutputArchive {
-  const archive = new BinaryOutputArchive(256);
-  archive.writeInt(0);
-  RequestHeader.write(archive, { xid, type });
-  return archive;
-}
-
-function endFrame(archive: BinaryOutputArchive): Buffer {
-  archive.patchInt(0, archive.position - LENGTH_BYTES);
-  return Buffer.from(archive.bytes());
 }
 
 function findNumberFields(frame: Buffer, path: string): NumberField[] {

@@ -10,13 +10,13 @@ import { execFile } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
-import { ExistsRequest, RequestHeader } from '#05-jute/records/proto.js';
+import { ExistsRequest } from '#05-jute/records/proto.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { rssBytesOf } from '#tests/processes/process-stat.node.js';
 import type { Progress } from '../interleave.node.js';
+import { encodeRequest } from '../load/frames.js';
 import { assertSessionOpened, connectFrame } from '../load/handshake.js';
 import { assertCanOpen } from '../load/open-files.node.js';
 import type { FootprintResult, MemoryResult } from '../results.js';
@@ -123,7 +123,7 @@ async function openSessions(port: number, count: number, sessions: IdleSession[]
   }
 }
 
-const PING = encodeFrame(Xid.ping, OpCode.ping);
+const PING = encodeRequest(Xid.ping, OpCode.ping);
 
 /** A session that only pings, and may set watches. */
 class IdleSession {
@@ -193,14 +193,5 @@ class IdleSession {
 
 function existsFrame(xid: number, number: number): Buffer {
   const path = `/bench/watches/node-${String(number).padStart(7, '0')}`;
-  return encodeFrame(xid, OpCode.exists, (archive) => ExistsRequest.write(archive, { path, watch: true }));
-}
-
-function encodeFrame(xid: number, type: number, writeBody: (archive: BinaryOutputArchive) => void = () => {}): Buffer {
-  const archive = new BinaryOutputArchive(64);
-  archive.writeInt(0);
-  RequestHeader.write(archive, { xid, type });
-  writeBody(archive);
-  archive.patchInt(0, archive.position - 4);
-  return archive.bytes();
+  return encodeRequest(xid, OpCode.exists, (archive) => ExistsRequest.write(archive, { path, watch: true }));
 }

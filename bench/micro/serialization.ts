@@ -5,6 +5,7 @@ import { Stat } from '#05-jute/records/data.js';
 import { GetDataRequest } from '#05-jute/records/proto.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
+import { encodeFrame } from '../load/frames.js';
 
 /** One call of `run` is one operation. */
 export interface MicroBenchmark {
@@ -86,10 +87,6 @@ function countFrames(parser: FrameParser, chunk: Buffer): number {
 }
 
 function chunkOfFrames(): Buffer {
-  const archive = new BinaryOutputArchive();
-  archive.writeInt(0);
-  GetDataRequest.write(archive, REQUEST);
-  archive.patchInt(0, archive.position - 4);
-  const frame = archive.bytes();
+  const frame = encodeFrame((archive) => GetDataRequest.write(archive, REQUEST));
   return Buffer.concat(Array.from({ length: FRAMES_PER_CHUNK }, () => frame));
 }

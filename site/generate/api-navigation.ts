@@ -1,11 +1,10 @@
 /** The two ways to an API page: the sidebar, and the search index. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { PropSidebar, PropSidebarItemCategory, PropSidebarItemLink } from '@docusaurus/plugin-content-docs';
 import { routePath } from '../../scripts/site/address.node';
 import { apiTopics } from '../api-topics.mjs';
-import { codeFolders, guides, project } from '../book';
+import { codeFolders, guides } from '../book';
 import { headingOf } from '../front-matter';
+import { readProjectFile } from '../project-file';
 import { type IndexedPage, MAX_SECTION_DEPTH, type Section } from '../src/search/index-format';
 import type { ConvertedPage } from './api-html';
 
@@ -18,9 +17,7 @@ export function apiSidebar(pages: readonly ConvertedPage[]): PropSidebar {
     urls.filter((url) => url.startsWith(prefix)).map((url) => link(url.slice(prefix.length), url));
   const topics = apiTopics.map(({ slug, title }) => link(title, `/api/zoowalk/${slug}`));
   return [
-    ...Object.entries(guides).map(([url, page]) =>
-      link(headingOf(readFileSync(join(project, page), 'utf8')) ?? url, url),
-    ),
+    ...Object.entries(guides).map(([url, page]) => link(headingOf(readProjectFile(page)) ?? url, url)),
     { ...category(PACKAGE_LABEL, topics), href: routePath('/api/zoowalk') },
     link('All files', '/api'),
     ...codeFolders

@@ -1,9 +1,8 @@
 /** Writes the data that the book's pages download when the reader needs it: traces, listings, and what the labs' editors run. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { allHandlers } from '../../simulator/player/handlers/handler-table';
-import { allPages, chapters, project } from '../book';
+import { allPages, chapters } from '../book';
 import { deferredFileOf, renderDiagramsIn } from '../plugins/diagrams/deferred';
+import { readProjectFile } from '../project-file';
 import { bundleCompiler } from './lab-compiler';
 import { compileLibrary } from './lab-library';
 import { renameIndex } from './lab-migration';
@@ -19,7 +18,7 @@ export async function writeDownloads(outDir: string): Promise<void> {
 async function writeDiagrams(outDir: string, page: string): Promise<void> {
   const file = deferredFileOf(page);
   if (file === null) return;
-  const svgs = await renderDiagramsIn(readFileSync(join(project, page), 'utf8')).catch((error: Error) => {
+  const svgs = await renderDiagramsIn(readProjectFile(page)).catch((error: Error) => {
     throw new Error(`${page}: Mermaid cannot draw a diagram. ${error.message}`);
   });
   if (svgs.length > 0) writeData(outDir, file, svgs);

@@ -1,5 +1,4 @@
 /** Builds the download with which a browser checks the types of a lab file, and migrates it (src/lab/compiler). */
-import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'rolldown';
@@ -8,6 +7,7 @@ import type TS from 'typescript';
 import { isImporter, PROJECT_SOURCES, TypeRules } from '../../labs/runner/grading/type-rules';
 import { ADAPTERS } from '../../labs/runner/migration/modules';
 import { project } from '../book';
+import { readProjectFile } from '../project-file';
 import type { CompilerBundle, SourceFiles } from '../src/lab/compiler/protocol';
 
 /** The project's compiler and typings grade a class, so the site's own copies are not used. */
@@ -54,10 +54,10 @@ export function collectSourceFiles(): SourceFiles {
 
 /** What a student's file may import, and the other files that import it. */
 function rootFiles(): string[] {
-  const { imports } = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8')) as { imports: object };
+  const { imports } = JSON.parse(readProjectFile('package.json')) as { imports: object };
   const labSpecifiers = Object.keys(imports).filter((specifier) => !specifier.includes('*'));
   const importsLab = (path: string): boolean => {
-    const text = readFileSync(join(project, path), 'utf8');
+    const text = readProjectFile(path);
     return labSpecifiers.some((specifier) => isImporter(text, specifier));
   };
   return globSync(PROJECT_SOURCES, { cwd: project })

@@ -2,13 +2,12 @@
  * Extracts the functions that the simulations show for their steps into one file, which a page
  * downloads when the reader opens the code. A missing symbol or a missing link to Apache's source fails the build.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { definedUrls } from '../../scripts/apache-links/page-links';
 import { APACHE_LINKS_FILE, type Handler } from '../../simulator/player/handlers/handler-table';
-import { chapterOf, chapterUrl, project } from '../book';
+import { chapterOf, chapterUrl } from '../book';
 import { formatAhead } from '../plugins/format-code';
 import { type SnippetAttributes, snippetAttributes } from '../plugins/remark-snippets';
+import { readProjectFile } from '../project-file';
 
 export interface FunctionCode {
   readonly snippet: SnippetAttributes;
@@ -21,8 +20,8 @@ export interface FunctionCode {
 export type StepCodeData = Readonly<Record<string, FunctionCode>>;
 
 export function extractStepCode(handlers: readonly Handler[]): StepCodeData {
-  formatAhead(handlers.map(({ path }) => read(path)));
-  const apacheUrls = definedUrls(read(APACHE_LINKS_FILE));
+  formatAhead(handlers.map(({ path }) => readProjectFile(path)));
+  const apacheUrls = definedUrls(readProjectFile(APACHE_LINKS_FILE));
   return Object.fromEntries(handlers.map((handler) => [handler.symbol, extractFunction(handler, apacheUrls)]));
 }
 
@@ -33,10 +32,8 @@ function extractFunction({ path, symbol, apache }: Handler, apacheUrls: Readonly
   if (apacheUrl === undefined)
     throw new Error(`${APACHE_LINKS_FILE} has no link for ${apache}; run npm run apache-links with --write`);
   return {
-    snippet: snippetAttributes(path, read(path), symbol),
+    snippet: snippetAttributes(path, readProjectFile(path), symbol),
     chapter: { href: chapterUrl(chapter.folder), label: `Chapter ${Number(chapter.number)}: ${chapter.label}` },
     apacheUrl,
   };
 }
-
-const read = (path: string): string => readFileSync(join(project, path), 'utf8').replaceAll('\r\n', '\n');

@@ -2,13 +2,13 @@
  * Loads the traces that the chapters play, and Zoowalk's code for their steps. An unknown scenario, a stale recording or a
  * missing function fails the build.
  */
-import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import type { TourStep, TourTrace } from '../../traces/site-data.node';
 import { project } from '../book';
 import { formatAhead, formatForBook } from '../plugins/format-code';
 import { type SnippetAttributes, snippetAttributes } from '../plugins/remark-snippets';
 import { extractSymbol, parseSource, statementLines, symbolAt } from '../plugins/source-symbols';
+import { readProjectFile } from '../project-file';
 import { sourceUrl } from '../repository';
 
 export interface PlayerTrace extends TourTrace {
@@ -42,7 +42,7 @@ export async function loadTraces(pages: readonly string[]): Promise<PlayerTrace[
 /** @returns the code of each trace */
 export function extractCode(traces: readonly TourTrace[]): TraceCode[] {
   const paths = [...new Set(traces.flatMap(({ steps }) => steps.flatMap(({ ours }) => ours?.path ?? [])))];
-  formatAhead(paths.map(read));
+  formatAhead(paths.map(readProjectFile));
   const files = new Map(paths.map((path) => [path, listingsOf(path)]));
   return traces.map(({ steps }) =>
     steps.map(({ ours, ourLine }) =>
@@ -51,15 +51,13 @@ export function extractCode(traces: readonly TourTrace[]): TraceCode[] {
   );
 }
 
-const read = (path: string): string => readFileSync(join(project, path), 'utf8');
-
 function withUrl(step: TourStep): PlayerStep {
   return { ...step, ourUrl: step.ours && step.ourLine ? sourceUrl(step.ours.path, step.ourLine) : null };
 }
 
 /** Parses a file once, for all the steps that are in it. */
 function listingsOf(path: string): FileListings {
-  const text = read(path);
+  const text = readProjectFile(path);
   const original = parseSource(path, text);
   const formatted = parseSource(path, formatForBook(text));
   const snippets = new Map<string, SnippetAttributes>();

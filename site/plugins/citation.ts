@@ -1,9 +1,10 @@
 /** Reads the source files that a page cites, and reports failures with the page's line. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Node } from 'mdast';
 import type { VFile } from 'vfile';
 import { project, projectPath } from '../book';
+import { readProjectFile } from '../project-file';
 
 /**
  * @param file relative to the page's directory
@@ -12,7 +13,7 @@ import { project, projectPath } from '../book';
 export function readCitedFile(page: VFile, file: string): { readonly path: string; readonly text: string } {
   const path = projectPath(join(dirname(page.path), file));
   if (!existsSync(join(project, path))) throw new Error(`cannot find ${path}`);
-  return { path, text: readFileSync(join(project, path), 'utf8') };
+  return { path, text: readProjectFile(path) };
 }
 
 /** Runs `action`, and prefixes any error with the node's location. */

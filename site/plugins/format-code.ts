@@ -7,6 +7,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { project } from '../book';
+import { readProjectFile } from '../project-file';
 
 /** The number of characters that fit in the text column of a 1280-pixel window. */
 const COLUMNS = 78;
@@ -28,7 +29,7 @@ export function formatAhead(texts: readonly string[]): void {
   const fileOf = (index: number): string => join(directory, `${index}.ts`);
   try {
     for (const [index, text] of missing.entries()) writeFileSync(fileOf(index), text);
-    const { formatter, javascript } = JSON.parse(readFileSync(join(project, 'biome.json'), 'utf8'));
+    const { formatter, javascript } = JSON.parse(readProjectFile('biome.json'));
     const config = { formatter: { ...formatter, lineWidth: COLUMNS }, javascript };
     writeFileSync(join(directory, 'biome.json'), JSON.stringify(config));
     const biome = join(project, 'node_modules/@biomejs/biome/bin/biome');

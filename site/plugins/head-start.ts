@@ -6,6 +6,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
 import { allPages, project } from '../book';
+import { readProjectFile } from '../project-file';
 import { deferredFileOf, renderDiagramsIn } from './diagrams/deferred';
 import { formatAhead } from './format-code';
 
@@ -14,7 +15,7 @@ const LISTING = /```ts file=(\S+) symbol=/g;
 export default function headStart(): Plugin {
   const cited = new Set<string>();
   for (const page of allPages()) {
-    const text = readFileSync(join(project, page), 'utf8');
+    const text = readProjectFile(page);
     // The page reports an error, with its line.
     if (deferredFileOf(page) === null) renderDiagramsIn(text).catch(() => {});
     for (const [, file = ''] of text.matchAll(LISTING)) cited.add(join(project, dirname(page), file));

@@ -1,10 +1,11 @@
 /** Adds a page for each lab on which a reader edits the starter, and grades and simulates it in the browser. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
 import type { LabManifest } from '../../labs/runner/manifest';
 import { routePath } from '../../scripts/site/address.node';
 import { chapterUrl, labEditorUrl, labs, labUrl, project } from '../book';
+import { readProjectFile } from '../project-file';
 import type { LabProgram, Modules } from '../src/lab/runtime/library';
 import { type ScenarioFlag, scenarioFlagOf } from './remark-simulations';
 import { namesVersion } from './renames';
@@ -41,8 +42,8 @@ export async function labData(folder: string): Promise<LabData> {
     folder,
     manifest,
     directories: Object.fromEntries((manifest.dataDirectories ?? []).map((name) => [name, readDirectory(name)])),
-    starter: readText('labs', folder, 'starter', manifest.file),
-    reference: readText('chapters', folder, manifest.file),
+    starter: readProjectFile(join('labs', folder, 'starter', manifest.file)),
+    reference: readProjectFile(join('chapters', folder, manifest.file)),
     namesVersion,
     taskHref: labUrl(folder),
     chapterHref: chapterUrl(folder),
@@ -54,7 +55,5 @@ function readDirectory(directory: string): Modules {
   const files = readdirSync(join(project, 'chapters', directory), { withFileTypes: true }).filter((file) =>
     file.isFile(),
   );
-  return Object.fromEntries(files.map(({ name }) => [name, readText('chapters', directory, name)]));
+  return Object.fromEntries(files.map(({ name }) => [name, readProjectFile(join('chapters', directory, name))]));
 }
-
-const readText = (...path: string[]): string => readFileSync(join(project, ...path), 'utf8').replaceAll('\r\n', '\n');

@@ -1,7 +1,8 @@
 /** Finds the files and folders that pages link to, other than pages. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { allPages, project } from '../book';
+import { readProjectFile } from '../project-file';
 
 const pages: ReadonlySet<string> = new Set(allPages());
 
@@ -25,7 +26,7 @@ export const isInProject = (path: string): boolean => !/^\.\.?(\/|$)/.test(path)
 export function allLinkedFiles(): string[] {
   return [...pages]
     .flatMap((page) => {
-      const links = readFileSync(join(project, page), 'utf8').matchAll(LINK_URL);
+      const links = readProjectFile(page).matchAll(LINK_URL);
       return Array.from(links, ([, inline, defined]) => linkedFile(page, inline ?? defined ?? ''));
     })
     .filter((path): path is string => path !== null && isInProject(path));

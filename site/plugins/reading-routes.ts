@@ -1,8 +1,7 @@
 /** Gives every page the routes through the book, with the title, the time and the prerequisites of each step. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
-import { type Chapter, chapters, chapterUrl, eveningPage, type Lab, labs, labUrl, project, sitePageUrl } from '../book';
+import { type Chapter, chapters, chapterUrl, eveningPage, type Lab, labs, labUrl, sitePageUrl } from '../book';
+import { readProjectFile } from '../project-file';
 import { readingRoutes } from '../reading-routes';
 import { EVENING, labStep, ROUTES_PLUGIN, type RoutesData, type Step } from '../src/routes/steps';
 import { manifestOf } from './lab-editor';
@@ -44,4 +43,4 @@ async function stepOfLab({ number, folder }: Lab): Promise<Step> {
   };
 }
 
-const minutesOf = (page: string): number => readingMinutes(readFileSync(join(project, page), 'utf8'));
+const minutesOf = (page: string): number => readingMinutes(readProjectFile(page));

@@ -1,10 +1,9 @@
 /** Fails the build if a simulation panel names an unknown scenario. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Root } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
-import { project, projectPath } from '../book';
+import { projectPath } from '../book';
+import { readProjectFile } from '../project-file';
 import { memberNames, parseSource } from './source-symbols';
 
 /** The scenario registries: standalone server, election, ensemble and small protocols. */
@@ -66,8 +65,7 @@ const namesCache = new Map<keyof typeof REGISTRIES, readonly string[]>();
 /** Parses the names from the source, because the scenarios themselves are loaded only in the browser. */
 function scenarioNames(kind: keyof typeof REGISTRIES): readonly string[] {
   const { path, symbol } = REGISTRIES[kind];
-  const names =
-    namesCache.get(kind) ?? memberNames(parseSource(path, readFileSync(join(project, path), 'utf8')), symbol);
+  const names = namesCache.get(kind) ?? memberNames(parseSource(path, readProjectFile(path)), symbol);
   namesCache.set(kind, names);
   return names;
 }

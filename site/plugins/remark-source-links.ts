@@ -4,12 +4,11 @@
  *
  *     [`Proposals.propose`](proposals.ts)
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Definition, Link, Root } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
-import { project, projectPath } from '../book';
+import { projectPath } from '../book';
+import { readProjectFile } from '../project-file';
 import { repositoryUrl, sourceUrl } from '../repository';
 import { atLocation } from './citation';
 import { isInProject, linkedFile } from './linked-files';
@@ -31,7 +30,7 @@ function targetOf(link: Link | Definition, path: string): string {
   if (fragment !== undefined) return urlWithFragment(path, fragment);
   const symbol = codeLabelOf(link);
   if (!path.endsWith('.ts') || symbol === undefined || symbol.endsWith('.ts')) return sourceUrl(path);
-  const { fromLine, toLine } = extractSymbol(parseSource(path, readFileSync(join(project, path), 'utf8')), symbol);
+  const { fromLine, toLine } = extractSymbol(parseSource(path, readProjectFile(path)), symbol);
   return sourceUrl(path, fromLine, toLine);
 }
 

@@ -2,13 +2,12 @@
  * Counts the facts that have a test, from the tests' source code, so that the site builds without a test run. It does not
  * show that the tests pass: `npm run facts` counts the facts that passing tests proved.
  */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import ts from 'typescript';
 import { readExcludedFacts, readFacts } from '../../tests/harness/facts.node';
 import { coverageByChapter } from '../../tests/harness/facts-coverage';
 import { chapters, chapterUrl, project } from '../book';
+import { readProjectFile } from '../project-file';
 import { parseSource } from './source-symbols';
 
 export interface TestedFacts {
@@ -25,7 +24,7 @@ export function testedFactsByChapter(): TestedFacts[] {
   const facts = readFacts();
   const ids = [...facts.keys()];
   const citations = testFiles().flatMap((file) =>
-    citedFacts(readFileSync(join(project, file), 'utf8'), ids).map((id) => ({
+    citedFacts(readProjectFile(file), ids).map((id) => ({
       id,
       server: null,
       file,

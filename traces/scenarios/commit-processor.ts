@@ -1,4 +1,5 @@
 import { message, queue, type Scenario } from '../scenario.js';
+import { ourRecordAck, ourSendAck, sendAck } from './shared/broadcast.js';
 import {
   type Call,
   OUR_FINAL_PROCESSOR,
@@ -113,25 +114,14 @@ export default {
         when: THE_WRITE,
         waits: true,
       },
-      ours: {
-        file: '17-leader/proposals.ts',
-        at: 'Proposals.recordAck',
-        show: { from: 'id', zxid: 'ackedZxid' },
-        when: { from: '3', ...THE_WRITE },
-      },
+      ours: ourRecordAck('3', THE_WRITE),
       difference: 'Zoowalk has no sync thread, and continues on its event loop once the fsync is done.',
     },
     {
       on: 'zoo2',
       caption: 'The follower has logged the write too, and its ACK will end the first phase.',
-      apache: {
-        at: 'SendAckRequestProcessor.processRequest',
-        thread: 'sync',
-        show: { zxid: 'si.zxid' },
-        when: THE_WRITE,
-        waits: true,
-      },
-      ours: { file: '18-follower/follower.ts', at: 'Follower.onLogged', show: { zxid: 'zxid' }, when: THE_WRITE },
+      apache: sendAck(THE_WRITE),
+      ours: ourSendAck(THE_WRITE),
     },
     {
       on: 'zoo3',

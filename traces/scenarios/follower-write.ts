@@ -1,4 +1,5 @@
 import { message, queue, type Scenario } from '../scenario.js';
+import { ourSendAck } from './shared/broadcast.js';
 import {
   OUR_REQUEST,
   ourQueuing,
@@ -143,7 +144,7 @@ export default {
         show: { zxid: 'si.zxid' },
         when: THE_WRITE,
       },
-      ours: { file: OUR_FOLLOWER, at: 'Follower.onLogged', show: { zxid: 'zxid' }, when: THE_WRITE },
+      ours: ourSendAck(THE_WRITE),
       difference: 'Zoowalk has no sync thread, and continues on its event loop once the fsync is done.',
     },
     {

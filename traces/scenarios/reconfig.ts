@@ -1,4 +1,5 @@
 import { message, queue, type Scenario } from '../scenario.js';
+import { ourRecordAck, ourSendAck, sendAck } from './shared/broadcast.js';
 
 const RECONFIG = { op: 'reconfig' };
 /** The session comes first. */
@@ -7,20 +8,7 @@ const OUR_MEMBERSHIP = '25-production-ensemble/membership.ts';
 const OUR_COORDINATOR = '17-leader/reconfig/reconfig-coordinator.ts';
 const OUR_LEARNER = '18-follower/extensions/learner-reconfig.ts';
 
-const SEND_ACK = {
-  at: 'SendAckRequestProcessor.processRequest',
-  thread: 'sync',
-  via: queue('queuedRequests', 'QuorumPeer'),
-  show: { zxid: 'si.zxid' },
-  when: THE_CHANGE,
-  waits: true,
-} as const;
-const OUR_SEND_ACK = {
-  file: '18-follower/follower.ts',
-  at: 'Follower.onLogged',
-  show: { zxid: 'zxid' },
-  when: THE_CHANGE,
-};
+const SEND_ACK = { ...sendAck(THE_CHANGE), via: queue('queuedRequests', 'QuorumPeer') };
 const NEXT_ROLE = {
   at: 'QuorumPeer.updateServerState',
   thread: 'QuorumPeer',
@@ -153,12 +141,7 @@ export default {
         when: THE_CHANGE,
         waits: true,
       },
-      ours: {
-        file: '17-leader/proposals.ts',
-        at: 'Proposals.recordAck',
-        show: { from: 'id', zxid: 'ackedZxid' },
-        when: { from: '3', ...THE_CHANGE },
-      },
+      ours: ourRecordAck('3', THE_CHANGE),
       difference: 'Zoowalk has no sync thread, and continues on its event loop once the fsync is done.',
     },
     {
@@ -166,7 +149,7 @@ export default {
       caption:
         "The first follower acknowledges the change, and together with the leader's ACK that would normally be enough.",
       apache: SEND_ACK,
-      ours: OUR_SEND_ACK,
+      ours: ourSendAck(THE_CHANGE),
       difference: 'As on the leader, Zoowalk needs no sync thread.',
     },
     {
@@ -190,7 +173,7 @@ export default {
       on: 'zoo2',
       caption: 'The second follower acknowledges the change, which completes the joint quorum.',
       apache: SEND_ACK,
-      ours: OUR_SEND_ACK,
+      ours: ourSendAck(THE_CHANGE),
       difference: 'The tracer holds this thread back to show the wait; in Zoowalk the three ACKs arrive in any order.',
     },
     {

@@ -1,4 +1,5 @@
 import type { Scenario } from '../scenario.js';
+import { ourSendAck, sendAck } from './shared/broadcast.js';
 import {
   PLAN_SYNC,
   REGISTER,
@@ -140,14 +141,8 @@ export default {
       on: 'zoo2',
       caption: 'The tracer releases the ACK that it has held back since the first step.',
       isDetail: true,
-      apache: {
-        at: 'SendAckRequestProcessor.processRequest',
-        thread: 'sync',
-        show: { zxid: 'si.zxid' },
-        when: THE_WRITE,
-        waits: true,
-      },
-      ours: { file: '18-follower/follower.ts', at: 'Follower.onLogged', show: { zxid: 'zxid' }, when: THE_WRITE },
+      apache: sendAck(THE_WRITE),
+      ours: ourSendAck(THE_WRITE),
     },
   ],
 } satisfies Scenario;

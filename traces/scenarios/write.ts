@@ -1,4 +1,5 @@
 import { message, queue, type Scenario } from '../scenario.js';
+import { ourRecordAck, ourSendAck, sendAck } from './shared/broadcast.js';
 
 const SET_DATA = { op: 'setData' };
 /** The session and the `create` come first. */
@@ -19,20 +20,7 @@ const OUR_RECEIVE_PROPOSAL = {
   show: { packet: 'record.type', zxid: 'record.zxid' },
   when: PROPOSAL,
 };
-const SEND_ACK = {
-  at: 'SendAckRequestProcessor.processRequest',
-  thread: 'sync',
-  via: queue('queuedRequests', 'QuorumPeer'),
-  show: { zxid: 'si.zxid' },
-  when: THE_WRITE,
-  waits: true,
-} as const;
-const OUR_SEND_ACK = {
-  file: '18-follower/follower.ts',
-  at: 'Follower.onLogged',
-  show: { zxid: 'zxid' },
-  when: THE_WRITE,
-};
+const SEND_ACK = { ...sendAck(THE_WRITE), via: queue('queuedRequests', 'QuorumPeer') };
 
 export default {
   chapter: 17,
@@ -234,19 +222,14 @@ export default {
         show: { from: 'sid', zxid: 'zxid' },
         when: { from: '3', ...THE_WRITE },
       },
-      ours: {
-        file: '17-leader/proposals.ts',
-        at: 'Proposals.recordAck',
-        show: { from: 'id', zxid: 'ackedZxid' },
-        when: { from: '3', ...THE_WRITE },
-      },
+      ours: ourRecordAck('3', THE_WRITE),
       difference: "The tracer makes this ACK the first in Apache, while Zoowalk's three ACKs arrive in any order.",
     },
     {
       on: 'zoo1',
       caption: 'The follower acknowledges only after its fsync, so its ACK promises that the write survives a crash.',
       apache: SEND_ACK,
-      ours: OUR_SEND_ACK,
+      ours: ourSendAck(THE_WRITE),
       difference: 'As on the leader, a callback takes the place of the sync thread.',
     },
     {
@@ -260,12 +243,7 @@ export default {
         show: { from: 'sid', zxid: 'zxid' },
         when: { from: '1', ...THE_WRITE },
       },
-      ours: {
-        file: '17-leader/proposals.ts',
-        at: 'Proposals.recordAck',
-        show: { from: 'id', zxid: 'ackedZxid' },
-        when: { from: '1', ...THE_WRITE },
-      },
+      ours: ourRecordAck('1', THE_WRITE),
       difference: 'Zoowalk handles every ACK on its event loop, so it needs no lock.',
     },
     {
@@ -348,7 +326,7 @@ export default {
       on: 'zoo2',
       caption: '`zoo2` acknowledges after the write is complete: a quorum does not have to include the slowest server.',
       apache: SEND_ACK,
-      ours: OUR_SEND_ACK,
+      ours: ourSendAck(THE_WRITE),
       difference:
         "The tracer holds Apache's thread back to show a late ACK, which the leader ignores; in Zoowalk it may come earlier.",
     },
