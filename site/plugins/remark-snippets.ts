@@ -13,11 +13,14 @@
 import type { Code, Root, RootContent } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
+import { withContracts } from '../../labs/runner/generate/contracts';
+import { chapterOf } from '../book';
+import { readProjectFile } from '../project-file';
 import { sourceUrl } from '../repository';
 import { atLocation, readCitedFile } from './citation';
 import { element } from './element';
 import { formatForBook } from './format-code';
-import { extractSymbol, parseSource } from './source-symbols';
+import { extractSymbol, parseSource, type SymbolSource } from './source-symbols';
 
 export default function remarkSnippets() {
   return (tree: Root, page: VFile): void => {
@@ -49,10 +52,13 @@ export type SnippetAttributes = Readonly<
 /** @param text the contents of the file at `path` */
 export function snippetAttributes(path: string, text: string, symbol: string): SnippetAttributes {
   const original = extractSymbol(parseSource(path, text), symbol);
-  const formatted = extractSymbol(parseSource(path, formatForBook(text)), symbol);
+  const formatted = (source: string): SymbolSource => extractSymbol(parseSource(path, formatForBook(source)), symbol);
+  // The reference's comment states the answer, so the hidden version has the contract instead.
+  const starter = (): string =>
+    withContracts(path, text, readProjectFile(`labs/${chapterOf(path)?.folder}/contracts.md`));
   return {
-    'data-code': formatted.answer,
-    'data-starter': formatted.gaps.length === 0 ? '' : formatted.code,
+    'data-code': formatted(text).answer,
+    'data-starter': original.gaps.length === 0 ? '' : formatted(starter()).code,
     'data-symbol': symbol,
     'data-path': path,
     'data-href': sourceUrl(path, original.fromLine, original.toLine),

@@ -53,6 +53,13 @@ function linkUrls(...page: Parameters<typeof transformed>): string[] {
 
 const fence = (meta: string, body = '') => `\`\`\`ts ${meta}\n${body}\`\`\`\n`;
 
+test("a listing with its answer hidden has the lab's contract, because the reference's comment states the answer", () => {
+  const [snippet] = elements(remarkSnippets, fence('file=../29-zab/new-epoch.ts symbol=NewEpoch.getEpochToPropose'));
+  expect(snippet?.properties['data-code']).toMatch(/plus\W+one/);
+  expect(snippet?.properties['data-starter']).toContain('Records that a server has connected.');
+  expect(snippet?.properties['data-starter']).not.toMatch(/plus\W+one/);
+});
+
 test('an empty code block is filled from the source', () => {
   const [snippet] = elements(remarkSnippets, fence('file=framing.ts symbol=FrameParser.next'));
   expect(snippet?.name).toBe('code-snippet');
