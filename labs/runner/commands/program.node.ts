@@ -15,7 +15,7 @@ import { hint } from './hint.node.js';
 import { picture } from './picture.node.js';
 import { run, watch } from './run.node.js';
 import { serve } from './serve.node.js';
-import { wrong } from './wrong.node.js';
+import type { WrongFlags } from './wrong.node.js';
 
 /** The flags that npm could consume. */
 export const COMMAND_FLAGS = [
@@ -170,7 +170,10 @@ export function createProgram(labs: readonly Lab[]): Command {
     .argument('<lab>', 'the lab number', parseLab)
     .argument('[name]', 'such as touch-only-later')
     .option('--spoil', 'list them even if you have not passed')
-    .action(wrong);
+    .action(async (lab: Lab, name: string | undefined, flags: WrongFlags) => {
+      const { wrong } = await import('./wrong.node.js');
+      await wrong(lab, name, flags);
+    });
   addCommand('serve', 'run a real server with your file')
     .argument('<lab>', 'the lab number', parseLab)
     .argument('[zoo.cfg...]', 'arguments for `zoowalk server`')
