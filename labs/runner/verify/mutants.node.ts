@@ -3,6 +3,7 @@
  * removed), and the checks must kill each mutant. A survivor either reveals a missing check or is undetectable, in
  * which case `solutions/NN-name/mutants.md` must explain why.
  */
+
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Instrumenter } from '@stryker-mutator/instrumenter';
@@ -11,6 +12,7 @@ import { type Lab, LabError, projectWorkspace, readText, type Workspace } from '
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import type { VerifyCache } from './cache.node.js';
 import { bundleChecks } from './check-bundle.node.js';
+import { baseAnswer } from './known-answers.node.js';
 import { sourcesOf, type Verdict } from './verify-lab.node.js';
 
 /** Cached, and shown on the lab's page. */
@@ -31,7 +33,8 @@ type Mutant = Awaited<ReturnType<Instrumenter['instrument']>>['mutants'][number]
 /** @param workspace a copy of the project */
 export async function verifyMutants(workspace: Workspace, lab: Lab, cache: VerifyCache): Promise<Verdict> {
   const startedMs = performance.now();
-  const reference = readText(projectWorkspace.referenceFile(lab));
+  // Without the gaps' comments, which would become part of the lines in mutants.md.
+  const reference = baseAnswer(projectWorkspace, lab);
   const explained = readExplainedMutants(lab);
   const key = `${lab.folder} mutants`;
   const input = [reference, ...explained].join('\n');
