@@ -5,8 +5,8 @@
  * `Simulation` (simulation.ts) runs in virtual time, driven by a seed, so a test can inject delays, partitions, crashes
  * and data loss, and reproduce the run exactly. The site's pages use the simulated one.
  *
- * Code that receives a `World` must not be able to tell the two apart. world-contract.node.test.ts runs the same tests
- * against both.
+ * Code that receives a `World` must not be able to tell the two apart.
+ * tests/chapters/00-introduction/world-contract.node.test.ts runs the same tests against both.
  */
 import type { Buffer } from 'node:buffer';
 import type { AuditEvent } from '#runtime/audit-event.js';

@@ -150,7 +150,7 @@ function certificateSubject(certificate: Buffer): string | null {
 }
 
 /**
- * Identifies a user who has logged in with SASL (sasl-login.ts). An auth packet of this scheme always fails. Ids have
+ * Identifies a user who has logged in with SASL (schemes/sasl-login.ts). An auth packet of this scheme always fails. Ids have
  * the form of Kerberos principals. The user `super` matches every entry of this scheme.
  * @param anyUserName an ACL id that matches every SASL user, or empty if there is none
  * @apache server.auth.SASLAuthenticationProvider

@@ -10,7 +10,7 @@
  * that exists, and `.next` holds any later configuration that may have been committed.
  *
  * A zoo.cfg that is a symbolic link, a mount point or read-only is left alone. In that case, and whenever these files
- * cannot be written, the membership goes into `dataDir` instead (membership-file.ts).
+ * cannot be written, the membership goes into `dataDir` instead (reconfig/membership-file.ts).
  *
  * A member must not block on the disk, so the files are written in the background, in order. That still satisfies
  * `ConfigurationStore`, because the queue is a write barrier for the log and the snapshots: until it is empty, this

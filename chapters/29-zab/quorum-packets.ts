@@ -30,7 +30,7 @@
  * of NEWLEADER, and its COMMIT-LD is UPTODATE. In the paper, ACK-E and NEWLEADER carry whole histories. ZooKeeper elects the
  * server with the most recent history instead, and sends each learner only what it lacks.
  *
- * A follower that serves observers (chapter 19) plays the leader's part toward them. `packet-codec.ts` converts between these
+ * A follower that serves observers (chapter 19) plays the leader's part toward them. `channel/packet-codec.ts` converts between these
  * types and the wire format. Transactions stay encoded, so the leader serializes each one only once.
  *
  * @apache server.quorum.Leader, server.quorum.QuorumPacket

@@ -186,7 +186,7 @@ describeServers('a client that violates the protocol', (server) => {
   }
 
   const missingContainer = server.has('3.9.0') ? '-101' : '-8';
-  // Internal opcodes are treated as unknown when a client sends them; see facts.md.
+  // Internal opcodes are treated as unknown when a client sends them; see chapter 06's facts.md.
   const unknown: readonly Case[] = [
     ['notification', OpCode.notification, '', '-6, closed'],
     ['error', OpCode.error, '', '-6, closed'],
