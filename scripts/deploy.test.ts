@@ -13,7 +13,8 @@ import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { siteText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
-import { project, runOrThrow } from '#tests/harness/packed-package.node.js';
+import { runOrThrow } from '#tests/harness/packed-package.node.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
 
@@ -22,7 +23,7 @@ const load = createRequire(import.meta.url);
 const { validate } = load('dockerfile-utils') as { validate(text: string, settings: object): unknown[] };
 const { parseAllDocuments } = load('yaml') as { parseAllDocuments(text: string): { toJS(): unknown }[] };
 
-const readDeployFile = (name: string): string => readFileSync(join(project, 'deploy', name), 'utf8');
+const readDeployFile = (name: string): string => readFileSync(projectPath('deploy', name), 'utf8');
 
 let scratch: string;
 /** An environment with `zoowalk` on the PATH, as in the image. */
@@ -31,7 +32,11 @@ const stopFunctions: (() => Promise<void>)[] = [];
 
 beforeAll(async () => {
   scratch = mkdtempSync(join(tmpdir(), 'zoowalk-deploy-'));
-  const pack = await runOrThrow('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch], project);
+  const pack = await runOrThrow(
+    'npm',
+    ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch],
+    projectPath(),
+  );
   const [{ filename }] = JSON.parse(pack.stdout) as [{ filename: string }];
   const prefix = join(scratch, 'image');
   const options = ['--global', '--prefix', prefix, '--offline', '--no-audit'];

@@ -5,7 +5,6 @@
  *
  * The newest snapshot is then incomplete, so the server has to replay the whole log since the previous one.
  */
-
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { VERSION_DIR } from '#20-data-files/file-names.js';

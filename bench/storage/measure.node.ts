@@ -5,7 +5,6 @@
  * Each round starts each server twice from the same data. The first run never takes a snapshot while serving. The
  * second takes snapshots back to back, because its log size threshold is tiny.
  */
-
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseSnapshotName, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';

@@ -1,7 +1,7 @@
 /** What the tests check of every deployment: its sockets, and that the wiretaps agree with the servers. */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { Deployment } from '#tests/case-studies/deployment.node.js';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { readMetric } from '#tests/clients/four-letter-word.node.js';
 
 /** Returns the distinct local and remote addresses of the running JVMs' sockets, without ports. Linux only. */
 export function socketAddresses({ processes }: Deployment): string[] {
@@ -25,8 +25,7 @@ export async function agreedWatchCount(deployment: Deployment): Promise<number> 
   const tappedCount = (): number => deployment.processes.flatMap(({ tap }) => tap.watches).length;
   await deployment.until('the wiretaps count as many watches as mntr', async () => {
     const ports = deployment.ensemble.members.map(({ connectString }) => Number(connectString.split(':')[1]));
-    const replies = await Promise.all(ports.map((port) => sendFourLetterWord(port, 'mntr')));
-    const counts = replies.map((reply) => Number(/^zk_watch_count\t(\d+)/m.exec(reply)?.[1]));
+    const counts = await Promise.all(ports.map((port) => readMetric(port, 'zk_watch_count')));
     return counts.reduce((sum, count) => sum + count) === tappedCount();
   });
   return tappedCount();

@@ -4,7 +4,6 @@
  * Invariants: every name that a JVM can resolve is a loopback address, and its home and temporary directories are inside
  * a directory that disposal removes.
  */
-
 import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';

@@ -2,7 +2,6 @@
  * Decodes the traffic between one process and a ZooKeeper server. The server cannot tell us as much: its
  * log has no reads, and `wchc` lists no child watches.
  */
-
 import type { ConnectResponse, ReplyHeader, RequestHeader, SetWatches2, WatcherEvent } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { EventType, eventTypeName } from '#06-network-protocol/event-types.js';

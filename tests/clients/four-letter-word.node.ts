@@ -1,5 +1,6 @@
-/** Sends a four-letter word command to a server. */
+/** Sends four-letter word commands to a server, and reads its state from the replies. */
 import { connect } from 'node:net';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 
 /**
@@ -27,4 +28,23 @@ export function sendFourLetterWord(
     socket.once('error', reject);
     socket.once('close', () => resolve(reply));
   });
+}
+
+/**
+ * Returns the mode that `srvr` reports, such as `leader`, or null if the server is not serving.
+ * @param timeoutMs the default suits polling. A single query needs longer, because a busy server replies late
+ */
+export async function readMode(port: number, timeoutMs = 1000): Promise<string | null> {
+  const reply = await sendFourLetterWord(port, 'srvr', undefined, timeoutMs).catch(() => '');
+  return /^Mode: (\S+)$/m.exec(reply)?.[1] ?? null;
+}
+
+/** @throws {Error} (as a rejection) on timeout; the message includes the server's log */
+export function waitForMode(server: { readonly port: number; logText(): string }, mode: string): Promise<void> {
+  return eventually(`the mode is ${mode}`, async () => (await readMode(server.port)) === mode, server.logText);
+}
+
+/** Returns a value that `mntr` reports, such as `zk_watch_count`, or NaN if the reply lacks it. */
+export async function readMetric(port: number, name: string): Promise<number> {
+  return Number(new RegExp(`^${name}\\t(.+)$`, 'm').exec(await sendFourLetterWord(port, 'mntr'))?.[1]);
 }

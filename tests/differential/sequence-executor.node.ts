@@ -3,7 +3,6 @@
  * a barrier, since the server sends in order. Every observation therefore belongs to its step, and events and replies
  * keep the server's order.
  */
-
 import { Buffer } from 'node:buffer';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { ReplyHeader, WatcherEvent } from '#05-jute/records/proto.js';

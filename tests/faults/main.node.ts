@@ -3,13 +3,13 @@
  *
  * Exit codes: 0 passed, 1 a check failed, 2 wrong usage.
  */
-import { fileURLToPath } from 'node:url';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseCount, parseFile, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { FAULT_NAMES, FAULTS, type FaultName } from '#tests/faults/faults.node.js';
 import { failureOf, formatProgress, formatReport } from '#tests/faults/report.js';
 import { type RoundProgress, type RoundResult, runRound } from '#tests/faults/round.node.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { programArguments } from '#tests/processes/zoowalk-process.node.js';
 
 interface Options {
@@ -19,7 +19,7 @@ interface Options {
   readonly server?: string;
 }
 
-const OUTPUT_DIRECTORY = fileURLToPath(new URL('../../.scratch/faults', import.meta.url));
+const OUTPUT_DIRECTORY = projectPath('.scratch/faults');
 
 const faultList = FAULT_NAMES.map((name) => `  ${name.padEnd(23)}${FAULTS[name].summary}`).join('\n');
 

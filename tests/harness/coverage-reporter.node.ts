@@ -3,18 +3,16 @@
  * the end it lists missing third-party programs and, with ZOOWALK_FACTS=1, prints the fact coverage table.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { dirname, relative } from 'node:path';
 import type { Reporter, TestCase } from 'vitest/node';
 import { readExcludedFacts, readFacts } from '#tests/harness/facts.node.js';
 import { coverageByChapter, formatCoverageTable, type Proof } from '#tests/harness/facts-coverage.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 // Imported for its augmentation of Vitest's TaskMeta.
 import type {} from '#tests/harness/proves.js';
 import { missingPeersMessage } from '#tests/peers/peers.node.js';
 
-const projectDirectory = fileURLToPath(new URL('../..', import.meta.url));
-
-export const coverageFile = process.env.ZOOWALK_FACTS_FILE ?? join(projectDirectory, 'coverage', 'facts.json');
+export const coverageFile = process.env.ZOOWALK_FACTS_FILE ?? projectPath('coverage', 'facts.json');
 
 /** The contents of `coverage/facts.json`: the last run's proofs and its number of test files. */
 export interface FactsReport {
@@ -32,7 +30,7 @@ export default class FactsCoverageReporter implements Reporter {
   }
 
   onTestCaseResult(test: TestCase): void {
-    const file = relative(projectDirectory, test.module.moduleId);
+    const file = relative(projectPath(), test.module.moduleId);
     this.testFiles.add(file);
     if (test.result().state !== 'passed') return;
     const { proves, server = null } = test.meta();

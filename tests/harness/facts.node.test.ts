@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parseExcludedFacts, parseFacts, readExcludedFacts, readFacts } from '#tests/harness/facts.node.js';
 import { coverageByChapter, formatCoverageTable, type Proof } from '#tests/harness/facts-coverage.js';
 import { nearestId, proves } from '#tests/harness/proves.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 
 describe("the chapters' facts", () => {
   test('all parse and have unique IDs', () => {
@@ -72,8 +72,7 @@ describe("the chapters' facts", () => {
   });
 
   function createChaptersDir(files: Record<string, string>): string {
-    const directory = mkdtempSync(join(tmpdir(), 'zoowalk-facts-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    const directory = testDirectory();
     for (const [chapter, text] of Object.entries(files)) {
       mkdirSync(join(directory, chapter));
       writeFileSync(join(directory, chapter, 'facts.md'), text);

@@ -5,7 +5,7 @@
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { projectPath } from '#tests/harness/project-files.node.js';
 
 export interface Fact {
   /** Letters, a hyphen and digits: `FR-05`. */
@@ -18,7 +18,7 @@ export interface Fact {
   readonly since: string;
 }
 
-export const chaptersDirectory = fileURLToPath(new URL('../../chapters', import.meta.url));
+export const chaptersDirectory = projectPath('chapters');
 
 /**
  * @param directory the directory that contains the chapters

@@ -1,12 +1,10 @@
 /** Runs a nested Vitest on one test file's source, to test how our helpers and reporters handle failures. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { FactsReport } from '#tests/harness/coverage-reporter.node.js';
 import type { VitestOutcome } from '#tests/harness/outcome-reporter.node.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
-
-const project = fileURLToPath(new URL('../..', import.meta.url));
 
 export interface NestedResult {
   /** Each test's full name and status, from Vitest's JSON report. */
@@ -19,14 +17,14 @@ export interface NestedResult {
 }
 
 export async function runVitestOn(testFile: string, env: Readonly<Record<string, string>>): Promise<NestedResult> {
-  // The directory must be inside the project for `#testing` imports to resolve.
-  mkdirSync(join(project, '.scratch'), { recursive: true });
-  const directory = mkdtempSync(join(project, '.scratch', 'vitest-'));
+  // The directory must be inside the project for `#tests` imports to resolve.
+  mkdirSync(projectPath('.scratch'), { recursive: true });
+  const directory = mkdtempSync(projectPath('.scratch', 'vitest-'));
   try {
     const config = join(directory, 'vitest.config.ts');
     writeFileSync(
       config,
-      `export default ${JSON.stringify({ root: project, test: { include: [`.scratch/${basename(directory)}/*.test.ts`] } })};`,
+      `export default ${JSON.stringify({ root: projectPath(), test: { include: [`.scratch/${basename(directory)}/*.test.ts`] } })};`,
     );
     writeFileSync(join(directory, 'sample.test.ts'), testFile);
     const factsFile = join(directory, 'facts.json');
@@ -35,16 +33,16 @@ export async function runVitestOn(testFile: string, env: Readonly<Record<string,
     const { stdout } = await runProgram(
       process.execPath,
       [
-        join(project, 'node_modules', 'vitest', 'vitest.mjs'),
+        projectPath('node_modules', 'vitest', 'vitest.mjs'),
         'run',
         `--config=${config}`,
-        `--reporter=${join(project, 'tests', 'harness', 'coverage-reporter.node.ts')}`,
-        `--reporter=${join(project, 'tests', 'harness', 'outcome-reporter.node.ts')}`,
+        `--reporter=${projectPath('tests', 'harness', 'coverage-reporter.node.ts')}`,
+        `--reporter=${projectPath('tests', 'harness', 'outcome-reporter.node.ts')}`,
         '--reporter=json',
         `--outputFile.json=${reportFile}`,
       ],
       {
-        cwd: project,
+        cwd: projectPath(),
         env: {
           ZOOWALK_SKIP_PEERS: '',
           ZOOWALK_SERVERS: 'zoowalk,apache',

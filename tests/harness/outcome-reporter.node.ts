@@ -4,11 +4,10 @@
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { Reporter, SerializedError, TestCase, TestModule, TestSuite } from 'vitest/node';
+import { projectPath } from '#tests/harness/project-files.node.js';
 
-export const outcomeFile =
-  process.env.ZOOWALK_OUTCOME_FILE ?? fileURLToPath(new URL('../../coverage/outcome.json', import.meta.url));
+export const outcomeFile = process.env.ZOOWALK_OUTCOME_FILE ?? projectPath('coverage/outcome.json');
 
 export interface VitestOutcome {
   readonly passed: number;

@@ -4,12 +4,11 @@
  */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { isBuildCurrent } from '#tests/harness/current-build.node.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 
-export const project = fileURLToPath(new URL('../..', import.meta.url));
-const tsx = pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href;
+const tsx = import.meta.resolve('tsx');
 
 export interface PackedPackage {
   /** The directory that was packed: README, license files, package.json and dist/. */
@@ -28,9 +27,10 @@ export interface PackedPackage {
 export async function installPacked(scratch: string): Promise<PackedPackage> {
   const stage = join(scratch, 'stage');
   mkdirSync(stage);
-  for (const name of ['package.json', 'README.md', 'LICENSE', 'NOTICE']) cpSync(join(project, name), join(stage, name));
-  if (isBuildCurrent()) cpSync(join(project, 'dist'), join(stage, 'dist'), { recursive: true });
-  else await runOrThrow(process.execPath, ['--import', tsx, 'scripts/build.node.ts', join(stage, 'dist')], project);
+  for (const name of ['package.json', 'README.md', 'LICENSE', 'NOTICE']) cpSync(projectPath(name), join(stage, name));
+  if (isBuildCurrent()) cpSync(projectPath('dist'), join(stage, 'dist'), { recursive: true });
+  else
+    await runOrThrow(process.execPath, ['--import', tsx, 'scripts/build.node.ts', join(stage, 'dist')], projectPath());
   const pack = await runOrThrow('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch], stage);
   const [tarball] = JSON.parse(pack.stdout) as [{ filename: string; files: { path: string }[] }];
 

@@ -1,6 +1,7 @@
 /** Runs the TypeScript examples of a page, so that a test fails when one of them stops working. */
 import { readFileSync } from 'node:fs';
 import ts from 'typescript';
+import { projectPath } from '#tests/harness/project-files.node.js';
 
 type Scope = Readonly<Record<string, unknown>>;
 
@@ -15,7 +16,7 @@ export interface PageExample {
  * @param page relative to the repository, such as `site/the-client.md`
  */
 export function pageExamples(page: string, wanted = 'ts'): PageExample[] {
-  const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
+  const text = readFileSync(projectPath(page), 'utf8');
   const examples: PageExample[] = [];
   let heading = '';
   for (const [, title, language, code = ''] of text.matchAll(/^#+ ([^\n]*)$|^```(\w*)[^\n]*\n(.*?)^```$/gms)) {

@@ -4,10 +4,10 @@
  * Exit codes: 0 passed, 1 a sequence failed or none was conclusive, 2 wrong usage.
  */
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
 import { parseCount, parseFile, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import type { Program } from '#tests/operations/deployment.node.js';
 import { generateSteps } from '#tests/operations/generate.js';
 import { runSequence } from '#tests/operations/run-sequence.node.js';
@@ -28,7 +28,7 @@ interface Options {
   readonly keepGoing?: true;
 }
 
-const OUTPUT_DIRECTORY = fileURLToPath(new URL('../../.scratch/operations', import.meta.url));
+const OUTPUT_DIRECTORY = projectPath('.scratch/operations');
 /** A message can end with a server's whole log, which is also saved. */
 const MAX_DETAIL_LINES = 6;
 const STACK_FRAME = /^\s+at /;

@@ -2,9 +2,10 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { projectPath } from '#tests/harness/project-files.node.js';
 
 export const POM_FILE: string = fileURLToPath(new URL('./pom.xml', import.meta.url));
-export const PEERS_DIRECTORY: string = fileURLToPath(new URL('../../.peers', import.meta.url));
+export const PEERS_DIRECTORY: string = projectPath('.peers');
 
 /** The peers of chapter 24. Each has its own POM and class path, and is downloaded only on request. */
 export const APPLICATIONS = ['kafka', 'dubbo'] as const;

@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { mainJars } from '#tests/peers/jars.node.js';
 import { findJdkTool } from '#tests/peers/jdk.node.js';
 import { javaBinary } from '#tests/peers/peers.node.js';
@@ -14,7 +15,7 @@ import { type RunOptions, type RunResult, runProgram } from '#tests/processes/ch
 export const FAST_STARTUP_OPTIONS = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'] as const;
 const TRAINING_RUN = fileURLToPath(new URL('./TrainingRun.java', import.meta.url));
 const LOGBACK_CONFIG = fileURLToPath(new URL('./logback.xml', import.meta.url));
-const CACHE = fileURLToPath(new URL('../../node_modules/.cache/zoowalk', import.meta.url));
+const CACHE = projectPath('node_modules/.cache/zoowalk');
 
 /** @param extraJars appended to the peers' class path, which must come first for the archive to apply */
 export function jvmOptions(extraJars: readonly string[] = []): string[] {

@@ -2,7 +2,6 @@
  * A local test ensemble with its own ports and data directories. Each member can be an Apache or Zoowalk process, and
  * can be started, killed and restarted in any order.
  */
-
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
@@ -10,7 +9,7 @@ import type { PeerRole, QuorumServer } from '#14-leader-election/servers/quorum-
 import { serverId } from '#14-leader-election/servers/server-id.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { readMode } from '#tests/clients/four-letter-word.node.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { type ApacheServer, type ApacheServerOptions, startApacheServer } from '#tests/peers/apache-server.node.js';
 import {
@@ -244,13 +243,9 @@ export class EnsembleUnderTest implements AsyncDisposable {
     return ids[modes.indexOf('leader')] as number;
   }
 
-  /**
-   * Returns the mode that `srvr` reports (leader, follower or observer), or null if the member is not serving.
-   * @param timeoutMs the default suits polling. A single query needs longer, because a busy server replies late
-   */
-  async modeOf(id: number, timeoutMs = 1000): Promise<string | null> {
-    const reply = await sendFourLetterWord(this.member(id).clientPort, 'srvr', HOST, timeoutMs).catch(() => '');
-    return /^Mode: (\w+)$/m.exec(reply)?.[1] ?? null;
+  /** Returns the member's mode, as `readMode` does. */
+  modeOf(id: number, timeoutMs?: number): Promise<string | null> {
+    return readMode(this.member(id).clientPort, timeoutMs);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

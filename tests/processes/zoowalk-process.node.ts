@@ -3,13 +3,19 @@
  * or there is no build. The server listens on 127.0.0.1 with all four-letter words enabled.
  */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
-import { HANG_TIMEOUT_MS, spawnManaged } from '#tests/processes/child-process.node.js';
+import { BUNDLE, projectPath } from '#tests/harness/project-files.node.js';
+import {
+  HANG_TIMEOUT_MS,
+  type RunOptions,
+  type RunResult,
+  runProgram,
+  spawnManaged,
+} from '#tests/processes/child-process.node.js';
 
 export interface ZoowalkProcessOptions {
   /** The client port. Default: a free port. */
@@ -60,13 +66,20 @@ export interface ZoowalkProcess extends AsyncDisposable {
 
 const STARTED = /^Serving ZooKeeper clients on |^Server \d+ is starting leader election /m;
 
-const bundle = fileURLToPath(new URL('../../dist/zoowalk.js', import.meta.url));
-const sources = fileURLToPath(new URL('../../chapters/zoowalk.node.ts', import.meta.url));
-
 /** Returns the Node.js arguments that run `zoowalk`. */
 export function programArguments(): string[] {
-  if (existsSync(bundle)) return [bundle];
-  return ['--import', pathToFileURL(fileURLToPath(import.meta.resolve('tsx'))).href, sources];
+  if (existsSync(BUNDLE)) return [BUNDLE];
+  return ['--import', import.meta.resolve('tsx'), projectPath('chapters/zoowalk.node.ts')];
+}
+
+/** Runs a `zoowalk` command to completion. */
+export function runZoowalk(args: readonly string[], options?: RunOptions): Promise<RunResult> {
+  return runProgram(process.execPath, [...programArguments(), ...args], options);
+}
+
+/** Returns the epoch that a member has persisted. */
+export function currentEpochOf({ dataDir }: ZoowalkProcess): number {
+  return Number(readFileSync(join(dataDir, 'version-2/currentEpoch'), 'utf8'));
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Runs a scenario's script on real processes, which a `Launcher` starts. */
-
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '#10-client-cnxn/api/connect.node.js';

@@ -23,7 +23,7 @@ test('a violated guarantee is reported, and the diagram ends at the violation', 
   expect(diagram).toContainEqual(expect.objectContaining({ kind: 'packet', text: 'FOLLOWERINFO epoch 0' }));
   expect(diagram).toContainEqual(expect.objectContaining({ kind: 'packet', text: 'create /one ""' }));
   expect(diagram.some(({ text, isLost }) => isLost && text.startsWith('COMMIT '))).toBe(true);
-  expect(diagram.at(-1)).toMatchObject({ text: 'serving clients as the leader, in epoch 2' });
+  expect(diagram.at(-1)).toMatchObject({ kind: 'event', text: expect.stringContaining('epoch 2') });
 });
 
 /** Roles whose quorum verifier throws. */

@@ -1,15 +1,13 @@
 /** Contract tests that run against both the real and the simulated `World`. */
 
 import { Buffer } from 'node:buffer';
-import fs from 'node:fs';
-import os from 'node:os';
-import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { type Address, type Connection, DiskError, type DiskFile, type World } from '#00-introduction/world.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { isLinux } from '#tests/harness/platform.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 
 interface Environment {
   readonly world: World;
@@ -21,8 +19,7 @@ interface Environment {
 
 const ENVIRONMENTS: Record<string, () => Environment> = {
   'the real world': () => {
-    const dir = fs.mkdtempSync(join(os.tmpdir(), 'zoowalk-world-'));
-    onTestFinished(() => fs.rmSync(dir, { recursive: true }));
+    const dir = testDirectory();
     return { world: realWorld({ log: new RealLog({ write: () => {} }) }), dir, settle: (promise) => promise };
   },
   'the simulated world': () => {

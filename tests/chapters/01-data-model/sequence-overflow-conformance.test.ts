@@ -1,12 +1,6 @@
-/**
- * Conformance tests for sequence number overflow after 2^31 child creates, run against both Zoowalk and Apache
- * ZooKeeper.
- */
 import { Buffer } from 'node:buffer';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { DataNode, newStat } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
@@ -35,11 +29,7 @@ async function writeSnapshot(dataDir: string, cversion: number): Promise<void> {
 }
 
 describeServers('the maximum sequence number', (server) => {
-  let dataDir = '';
-  beforeAll(() => {
-    dataDir = mkdtempSync(join(tmpdir(), 'zoowalk-last-number-'));
-  });
-  afterAll(() => rmSync(dataDir, { recursive: true, force: true }));
+  const dataDir = '';
 
   test('is reused by every later create, and wraps to negative numbers within a multi', async () => {
     await writeSnapshot(dataDir, MAX_SEQUENCE - 1);

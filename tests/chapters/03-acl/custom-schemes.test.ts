@@ -3,10 +3,8 @@
  * errors.
  */
 import { Buffer } from 'node:buffer';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type AuthScheme, createCustomProvider } from '#03-acl/schemes/auth-scheme.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -18,6 +16,7 @@ import { createNode, createRequest, setDataRequest } from '#tests/clients/reques
 import { ManualClock } from '#tests/fixtures/processor-fixtures.js';
 import { siteText } from '#tests/harness/chapter-text.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory, writeFileIn } from '#tests/harness/temp-directories.node.js';
 
 const entry = (id: string, perms: number = Perms.all): ACL => ({ perms, id: { scheme: 'badge', id } });
 const logIn = (session: RawSession, badge: string) =>
@@ -154,11 +153,9 @@ describe('an invalid auth scheme', () => {
 
 describe('an auth provider module named in zoo.cfg', () => {
   const text = siteText('operations/access.md');
-  const tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-schemes-'));
-  afterAll(() => rmSync(tempDir, { recursive: true }));
+  const tempDir = suiteDirectory();
   const module = (name: string, source: string): string => {
-    writeFileSync(join(tempDir, name), source);
-    return join(tempDir, name);
+    return writeFileIn(tempDir, name, source);
   };
 
   test('works exactly as printed in the manual', async () => {

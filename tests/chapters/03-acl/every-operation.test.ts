@@ -3,10 +3,7 @@
  * required permission succeeds, even if everything else is denied. A client that has every other permission is denied.
  */
 import { Buffer } from 'node:buffer';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { generateDigest } from '#03-acl/auth-providers.js';
 import type { ACL, Id } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -24,6 +21,7 @@ import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { chapterText } from '#tests/harness/chapter-text.node.js';
 import { describeServers, type ServerUnderTest, useSharedServer } from '#tests/harness/describe-servers.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory, writeFileIn } from '#tests/harness/temp-directories.node.js';
 
 // -------------------------------------------------------------------------------------------- the operations
 
@@ -109,13 +107,9 @@ const operationsOf = (server: Pick<ServerUnderTest, 'has'>): Readonly<Record<Nod
 // ----------------------------------------------------------------------------------------------- the schemes
 
 const authority = new CertificateAuthority();
-const tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-every-operation-'));
-afterAll(() => rmSync(tempDir, { recursive: true }));
+const tempDir = suiteDirectory();
 
-function writeTempFile(name: string, text: string): string {
-  writeFileSync(join(tempDir, name), text);
-  return join(tempDir, name);
-}
+const writeTempFile = (name: string, text: string): string => writeFileIn(tempDir, name, text);
 
 const W1 = 'CN=w1,OU=payout,O=Example';
 const zoo1 = authority.issue('CN=zoo1');

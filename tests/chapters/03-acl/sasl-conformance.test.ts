@@ -1,10 +1,9 @@
 /** Conformance tests for SASL authentication, run against both Zoowalk and Apache ZooKeeper. */
 import { Buffer } from 'node:buffer';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { ACL } from '#05-jute/records/data.js';
 import { SetSASLResponse } from '#05-jute/records/proto.js';
 import { RealRandom } from '#runtime/node/real-random.node.js';
@@ -13,6 +12,7 @@ import { openSession, type RawSession } from '#tests/clients/raw-session.node.js
 import { createNode } from '#tests/clients/requests.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#tests/harness/describe-servers.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { runKazoo } from '#tests/peers/kazoo.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runZkCli } from '#tests/peers/zk-cli.node.js';
@@ -25,8 +25,7 @@ const REQUIRES_SASL = -124;
 const EMPTY = Buffer.alloc(0);
 const md5 = (text: string): string => createHash('md5').update(text).digest('hex');
 
-const tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-sasl-'));
-afterAll(() => rmSync(tempDir, { recursive: true }));
+const tempDir = suiteDirectory();
 const jaasFile = join(tempDir, 'jaas.conf');
 writeFileSync(
   jaasFile,

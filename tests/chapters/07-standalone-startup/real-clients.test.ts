@@ -3,8 +3,7 @@
  * must print and return the same results with Apache's server and ours. See kazoo.test.ts for kazoo, and
  * client-restart.test.ts for server restarts.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { openSession } from '#tests/clients/raw-session.node.js';
@@ -12,10 +11,12 @@ import { setData } from '#tests/clients/requests.js';
 import { describeServerProcesses } from '#tests/harness/describe-server-processes.js';
 import { describeWithPeers, useSharedServer } from '#tests/harness/describe-servers.js';
 import { proves } from '#tests/harness/proves.js';
-import { type CClient, openCClient, runCClient } from '#tests/peers/c-client.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
+import { openCClient, runCClient } from '#tests/peers/c-client.node.js';
 import { type NodeClientError, openNodeClient } from '#tests/peers/node-client.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runZkCli, runZkCliCommand, spawnZkCli } from '#tests/peers/zk-cli.node.js';
+import type { InteractiveProcess } from '#tests/processes/interactive-process.node.js';
 
 describeWithPeers([peers.zkCli], "Apache's shell", () => {
   describeServerProcesses('zkCli.sh with', (server) => {
@@ -175,7 +176,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
     });
 
     test('reports AuthFailed once if it tries SASL on a server without SASL', async () => {
-      const dir = mkdtempSync(join(tmpdir(), 'zoowalk-jaas-'));
+      const dir = testDirectory();
       const file = join(dir, 'jaas.conf');
       const module = 'org.apache.zookeeper.server.auth.DigestLoginModule';
       writeFileSync(file, `Client { ${module} required username="alice" password="secret"; };\n`);
@@ -185,7 +186,6 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
       expect(states).toEqual(['state:SyncConnected', 'state:AuthFailed']);
       client.sendLine('ls /');
       expect(await client.waitFor(/Not connected|KeeperErrorCode = AuthFailed/)).not.toContain('state:');
-      rmSync(dir, { recursive: true });
     });
 
     test('runs a single command and exits with 1 if it fails', async () => {
@@ -205,7 +205,7 @@ describeWithPeers([peers.zkCli], "Apache's shell", () => {
 describeWithPeers([peers.cClient], "Apache's C client", () => {
   describeServerProcesses('cli_mt with', (server) => {
     /** Sends a command and returns the output up to the given pattern. */
-    async function runCommand(client: CClient, line: string, end: RegExp): Promise<string> {
+    async function runCommand(client: InteractiveProcess, line: string, end: RegExp): Promise<string> {
       client.sendLine(line);
       return client.waitFor(end);
     }

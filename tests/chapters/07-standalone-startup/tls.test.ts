@@ -1,11 +1,10 @@
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, symlinkSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import tls from 'node:tls';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CREATOR_ALL_ACL, Perms } from '#06-network-protocol/znode/acls.js';
 import { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
@@ -17,17 +16,18 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { connectRaw } from '#tests/clients/raw-connection.node.js';
 import { CertificateAuthority, type KeyAndCert } from '#tests/fixtures/certificates.node.js';
+import { siteText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { isWindows } from '#tests/harness/platform.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory, writeFileIn } from '#tests/harness/temp-directories.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
-import { programArguments } from '#tests/processes/zoowalk-process.node.js';
+import { runZoowalk } from '#tests/processes/zoowalk-process.node.js';
 
 const authority = new CertificateAuthority();
-const dir = mkdtempSync(join(tmpdir(), 'zoowalk-tls-'));
-afterAll(() => rmSync(dir, { recursive: true }));
+const dir = suiteDirectory();
 
 async function expectClientToRefuse(ofServer: KeyAndCert, options: tls.ConnectionOptions): Promise<void> {
   const server = tls.createServer(ofServer).listen(0, '127.0.0.1');
@@ -47,10 +47,7 @@ async function expectClientToRefuse(ofServer: KeyAndCert, options: tls.Connectio
   server.close();
 }
 
-function writeTempFile(name: string, text: string): string {
-  writeFileSync(join(dir, name), text);
-  return join(dir, name);
-}
+const writeTempFile = (name: string, text: string): string => writeFileIn(dir, name, text);
 
 const pemOf = ({ key, cert }: { readonly key: string; readonly cert: string }): string => key + cert;
 const CONFIG = {
@@ -169,7 +166,7 @@ describe('a TLS client', () => {
       `-Dzookeeper.ssl.trustStore.location=${trustStore}`,
       ...['-server', address, 'get', '/payout'],
     ];
-    expect(await runProgram(process.execPath, [...programArguments(), 'cli', ...args])).toMatchObject({
+    expect(await runZoowalk(['cli', ...args])).toMatchObject({
       stdout: 'for alice\n',
     });
   });
@@ -255,7 +252,7 @@ describe('the server fails to start', () => {
 });
 
 test.skipIf(isWindows)('the commands in site/tls.md work', async () => {
-  const page = readFileSync(new URL('../../../site/tls.md', import.meta.url), 'utf8');
+  const page = siteText('tls.md').source;
   const blocks = [...page.matchAll(/```(\w+)\n([\s\S]*?)```/g)];
   const [commands = '', zooCfg = '', clientCfg = ''] = blocks
     .filter(([, language]) => language === 'sh' || language === 'properties')
@@ -288,7 +285,7 @@ test.skipIf(isWindows)('the commands in site/tls.md work', async () => {
     'get',
     '/payout',
   ];
-  expect(await runProgram(process.execPath, [...programArguments(), ...args], { cwd: dir })).toMatchObject({
+  expect(await runZoowalk(args, { cwd: dir })).toMatchObject({
     stdout: 'for alice\n',
   });
 });

@@ -7,13 +7,13 @@ import { afterEach, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { sendFourLetterWord, waitForMode } from '#tests/clients/four-letter-word.node.js';
 import { describeServers, describeWithPeers } from '#tests/harness/describe-servers.js';
-import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
-import { type ApacheServer, startApacheServer } from '#tests/peers/apache-server.node.js';
+import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { startZoowalkProcess, type ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
+import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
+import { currentEpochOf, startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const started: AsyncDisposable[] = [];
 afterEach(async () => {
@@ -97,25 +97,17 @@ describeServers('a member without a quorum', ({ name }) => {
 
 describeWithPeers([peers.apacheServer], 'a Zoowalk peer in an Apache ensemble', () => {
   test('follows the Apache leader, and holds an election with the remaining server when the leader is killed', async () => {
-    const config = await threeServers();
-    const apaches = await Promise.all(
-      [2, 3].map((myId) => startApacheServer({ config, myId, logLevel: 'info', ready: 'serving' })),
-    );
-    started.push(...apaches);
-    const modes = await Promise.all(apaches.map(({ port }) => sendFourLetterWord(port, 'srvr')));
-    expect(modes[1]).toContain('Mode: leader');
-    const ours: ZoowalkProcess = await startZoowalkProcess({ config, myId: 1 });
-    started.push(ours);
-    await ours.waitForLog(/serving clients as follower, in epoch 1/);
+    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], GENEROUS_LIMITS);
+    const [two] = await Promise.all([zoo.startApache(2), zoo.startApache(3)]);
+    expect(await zoo.waitUntilServing()).toBe(3);
+    const ours = await zoo.startZoowalk(1);
+    await waitForMode(ours, 'follower');
+    expect(currentEpochOf(ours)).toBe(1);
 
-    await apaches[1]?.kill();
+    await zoo.kill(3);
     // Server 1 synced to zxid 0x100000000, which server 2 has not logged, so server 1 wins.
-    await ours.waitForLog(/serving clients as the leader, in epoch 2/);
-    const two = apaches[0] as ApacheServer;
-    await eventually(
-      'server 2 follows',
-      async () => (await sendFourLetterWord(two.port, 'srvr')).includes('Mode: follower'),
-      two.logText,
-    );
+    await waitForMode(ours, 'leader');
+    await waitForMode(two, 'follower');
+    expect(currentEpochOf(ours)).toBe(2);
   });
 });

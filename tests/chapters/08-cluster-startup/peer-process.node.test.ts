@@ -1,26 +1,28 @@
 /** Tests of peers that run as separate processes, as they do in production. */
 
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { sendFourLetterWord, waitForMode } from '#tests/clients/four-letter-word.node.js';
 import { exitStatusAfter } from '#tests/harness/platform.node.js';
 import { proves } from '#tests/harness/proves.js';
-import { startZoowalkProcess, type ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
+import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
+import { currentEpochOf, startZoowalkProcess, type ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
+
+const TIMING = { tickTime: '200', initLimit: '75', syncLimit: '75' };
 
 let dir: string;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'zoowalk-peers-'));
+  dir = testDirectory();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /** The configuration of an ensemble of `count` servers on free ports. */
 async function ensembleOf(count: number): Promise<Record<string, string>> {
-  const config: Record<string, string> = { tickTime: '200', initLimit: '75', syncLimit: '75' };
+  const config: Record<string, string> = { ...TIMING };
   for (let id = 1; id <= count; id++) config[`server.${id}`] = `127.0.0.1:${await freePort()}:${await freePort()}`;
   return config;
 }
@@ -34,40 +36,28 @@ test('a member without a client port votes', async () => {
   writeFileSync(configFile, formatProperties({ ...config, dataDir: dir }));
   await using voter = await startZoowalkProcess({ configFile, dataDir: dir, myId: 2 });
   await using other = await start(config, 1);
-  await other.waitForLog(/serving clients as follower/);
+  await waitForMode(other, 'follower');
   expect(voter.logText()).toContain('Clients: none, because clientPort is not set.');
 });
 
-describe('three processes', () => {
-  test('elect a leader, report their modes, fail over when the leader is killed, and stop on SIGTERM', async () => {
-    const config = await ensembleOf(3);
-    const servers = await Promise.all([start(config, 1), start(config, 2), start(config, 3)]);
-    const [one, two, three] = servers as [ZoowalkProcess, ZoowalkProcess, ZoowalkProcess];
-    try {
-      expect(one.logText()).toContain('Server 1 is starting leader election (peers: 2, 3).\n');
-      // The winner depends on which two servers start first, but all three eventually agree.
-      await Promise.all(servers.map((server) => server.waitForLog(/serving clients as (the leader|follower)/)));
-      const leader = servers.find((server) => server.logText().includes('serving clients as the leader'));
-      expect(leader).toBeDefined();
-      for (const server of servers) {
-        const mode = server === leader ? 'leader' : 'follower';
-        expect(await sendFourLetterWord(server.port, 'srvr')).toContain(`\nMode: ${mode}\n`);
-        expect(await sendFourLetterWord(server.port, 'ruok')).toBe('imok');
-      }
+test('three processes elect a leader, report their modes, fail over when the leader is killed, and stop on SIGTERM', async () => {
+  await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], TIMING);
+  const servers = await Promise.all([zoo.startZoowalk(1), zoo.startZoowalk(2), zoo.startZoowalk(3)]);
+  expect(zoo.logText(1)).toContain('Server 1 is starting leader election (peers: 2, 3).\n');
+  // The winner depends on which two servers start first, but all three eventually agree.
+  const leaderId = await zoo.waitUntilServing();
+  const others = servers.filter((_, index) => index + 1 !== leaderId);
+  for (const server of others) await waitForMode(server, 'follower');
+  for (const server of servers) expect(await sendFourLetterWord(server.port, 'ruok')).toBe('imok');
 
-      await leader?.kill('SIGKILL');
-      const others = servers.filter((server) => server !== leader);
-      await Promise.all(others.map((server) => server.waitForLog(/looking for a leader, round/, 2)));
-      const [newFollower, newLeader] = others as [ZoowalkProcess, ZoowalkProcess];
-      await newLeader.waitForLog(/serving clients as the leader, in epoch 2/);
-      await newFollower.waitForLog(/serving clients as follower, in epoch 2/);
+  await zoo.kill(leaderId);
+  const [newFollower, newLeader] = others as [ZoowalkProcess, ZoowalkProcess];
+  await waitForMode(newLeader, 'leader');
+  await waitForMode(newFollower, 'follower');
+  expect(others.map(currentEpochOf)).toEqual([2, 2]);
 
-      const exitStatuses = await Promise.all(others.map((server) => server.kill('SIGTERM')));
-      expect(exitStatuses).toEqual(others.map(() => exitStatusAfter('SIGTERM')));
-    } finally {
-      await Promise.all([one, two, three].map((server) => server[Symbol.asyncDispose]()));
-    }
-  });
+  const exitStatuses = await Promise.all(others.map((server) => server.kill('SIGTERM')));
+  expect(exitStatuses).toEqual(others.map(() => exitStatusAfter('SIGTERM')));
 });
 
 describe('one process', () => {
@@ -81,7 +71,7 @@ describe('one process', () => {
   test('leads an ensemble of one', async () => {
     await using server = await start({ ...(await ensembleOf(1)), standaloneEnabled: 'false' }, 1);
     expect(server.logText()).toContain('Server 1 is starting leader election (no peers).\n');
-    await server.waitForLog(/serving clients as the leader/);
+    await waitForMode(server, 'leader');
     expect(await server.kill('SIGINT')).toEqual(exitStatusAfter('SIGINT'));
   });
 

@@ -1,11 +1,11 @@
 /** Checks that the API table in site/the-client.md lists exactly the public members of the client. */
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { ClientFixture } from '#tests/fixtures/client-fixture.js';
+import { siteText } from '#tests/harness/chapter-text.node.js';
 
 test('the API table lists every public method and property of the client', async () => {
-  const page = readFileSync(new URL('../../../site/the-client.md', import.meta.url), 'utf8');
+  const page = siteText('the-client.md').source;
   const table = page.split('## Equivalents in the Java client and kazoo')[1] ?? '';
   const documented = [...table.matchAll(/`client\.(\w+)`/g)].map(([, name]) => name);
   const { zk } = await new ClientFixture().connectedPair();

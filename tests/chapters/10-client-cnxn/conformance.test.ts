@@ -13,6 +13,7 @@ import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#tests/harness/describe-servers.js';
@@ -21,7 +22,7 @@ import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
-const world = realWorld({ log: { info() {}, warn() {}, error() {} } });
+const world = realWorld({ log: SILENT_LOG });
 
 /** All traffic is also run through our packet decoder. A packet that it cannot decode fails the test. */
 const undecodable: string[] = [];

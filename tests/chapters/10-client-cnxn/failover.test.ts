@@ -4,6 +4,7 @@ import { ErrorCode, type KeeperException } from '#06-network-protocol/error-code
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect, type NodeConnectOptions } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { ClientFixture } from '#tests/fixtures/client-fixture.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
@@ -96,7 +97,7 @@ describeWithPeers([peers.apacheServer], 'an ensemble [apache]', () => {
     await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, localSessionsEnabled: 'true' });
     const properties = { 'readonlymode.enabled': 'true' };
     await zoo.startApache(1, { properties });
-    const log = { info() {}, warn() {}, error() {} };
+    const log = SILENT_LOG;
     await using zk = await connect(zoo.connectString, { canBeReadOnly: true, connectTimeoutMs: 20_000, log });
     expect(zk.state).toBe('ConnectedReadOnly');
     expect(await zk.exists('/zookeeper')).not.toBeNull();

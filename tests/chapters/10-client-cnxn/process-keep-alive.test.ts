@@ -1,17 +1,16 @@
 /** Tests that a disconnected client keeps the process alive only if the application can observe its session. */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { startServer } from '#commands/server/start-server.node.js';
 import { libraryForPrograms } from '#tests/harness/current-build.node.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
 
-const scratch = mkdtempSync(join(tmpdir(), 'forgotten-client-'));
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
+const scratch = suiteDirectory();
 
 const library = libraryForPrograms();
 /** Allows a session timeout longer than any test timeout. */

@@ -22,7 +22,7 @@ test('a SNAP that takes longer than initLimit and syncLimit together completes a
   // 3 MB take 5 seconds, and the limits add up to 4.
   network.throttleLearner(1, 600_000);
   const follower = await zoo.startZoowalk(1);
-  await follower.waitForLog(/serving clients as/);
+  await zoo.waitUntilServing();
   expect(follower.logText().match(/receiving a snapshot/g)).toHaveLength(1);
   expect(zoo.logText(leader)).not.toMatch(/server 1 is disconnected|no quorum has synchronized/);
 });

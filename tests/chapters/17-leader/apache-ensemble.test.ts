@@ -4,7 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { readMetric } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { readConvergedTree } from '#tests/processes/converged-tree.node.js';
@@ -51,10 +51,9 @@ describeWithPeers([peers.apacheServer], 'members that are killed while clients w
 });
 
 async function digestMismatches(zoo: EnsembleUnderTest, id: number): Promise<number> {
-  const report = await sendFourLetterWord(zoo.member(id).clientPort, 'mntr');
-  const line = /^zk_digest_mismatches_count\t(\d+)$/m;
-  expect(report).toMatch(line);
-  return Number(line.exec(report)?.[1]);
+  const count = await readMetric(zoo.member(id).clientPort, 'zk_digest_mismatches_count');
+  expect(count).not.toBeNaN();
+  return count;
 }
 
 async function expectNoWriteLost(zoo: EnsembleUnderTest, load: EnsembleLoad): Promise<void> {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { readMetric, sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
@@ -24,16 +24,15 @@ describeWithPeers([peers.apacheServer], 'local sessions in a mixed ensemble', ()
       await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
       await Promise.all(implementations.map((implementation, index) => zoo.start(index + 1, implementation)));
       await zoo.waitUntilServing();
-      const globalSessions = async (id: number) =>
-        /^zk_global_sessions\t(\d+)$/m.exec(await sendFourLetterWord(zoo.member(id).clientPort, 'mntr'))?.[1];
+      const globalSessions = (id: number) => readMetric(zoo.member(id).clientPort, 'zk_global_sessions');
       const clients = [];
       for (const { id, clientPort } of zoo.members.values()) {
         const client = await connect(`127.0.0.1:${clientPort}`, { log: SILENT_LOG });
         clients.push(client);
         expect(await client.create(`/plain${id}`)).toBe(`/plain${id}`);
-        expect(await globalSessions(id)).toBe(String(id - 1));
+        expect(await globalSessions(id)).toBe(id - 1);
         expect(await client.create(`/w${id}`, '', { mode: CreateMode.ephemeral })).toBe(`/w${id}`);
-        expect(await globalSessions(id)).toBe(String(id));
+        expect(await globalSessions(id)).toBe(id);
       }
       const [one, , three] = clients;
       await three?.sync('/');
@@ -69,10 +68,7 @@ describeWithPeers([peers.apacheServer], 'a member that has lost its quorum', () 
         return stat !== null;
       });
       await Promise.all([zoo.kill(2), zoo.kill(3)]);
-      await eventually('server 1 is in read-only mode', async () => {
-        const answer = await sendFourLetterWord(zoo.member(1).clientPort, 'srvr').catch(() => '');
-        return answer.includes('\nMode: read-only\n');
-      });
+      await eventually('server 1 is in read-only mode', async () => (await zoo.modeOf(1)) === 'read-only');
       const reader = await connect(zoo.connectString, { canBeReadOnly: true, log: SILENT_LOG });
       expect(reader.state).toBe('ConnectedReadOnly');
       expect((await reader.getData('/payout')).data?.toString()).toBe('batch=7');

@@ -27,14 +27,17 @@ const SETTINGS = {
 };
 /** The kernel answers these calls from memory, without waiting for a local disk. */
 const HARMLESS = /^BLOCKING (fstatSync \d+|closeSync \d+|\w+ \/proc\/.*)$/;
+/** Only the log orders the start of serving and the traced calls. Polling for the mode would miss the first calls. */
+const STARTS_SERVING = 'serving clients as';
 
 function blockingCallsWhileServing(server: ZoowalkProcess): string[] {
+  expect(server.logText(), 'STARTS_SERVING must match the log').toContain(STARTS_SERVING);
   let isServing = false;
   return server
     .logText()
     .split('\n')
     .filter((line) => {
-      if (line.includes('serving clients as')) isServing = true;
+      if (line.includes(STARTS_SERVING)) isServing = true;
       else if (/stopped (leading|following)/.test(line)) isServing = false;
       return isServing && line.startsWith('BLOCKING') && !HARMLESS.test(line);
     });
@@ -73,13 +76,14 @@ test('writes, snapshots, purges, a reconfig, DIFF, SNAP, monitoring, a backup an
   await zoo.kill(followerId);
   await write(600);
   await start(followerId);
-  await leader.waitForLog(/sending 6\d\d transactions/);
   await zoo.waitUntilServing();
+  expect(leader.logText()).toMatch(/sending 6\d\d transactions/);
 
   await zoo.kill(followerId);
   rmSync(zoo.member(followerId).dataDir, { recursive: true });
-  await (await start(followerId)).waitForLog(/receiving a snapshot/);
+  await start(followerId);
   await zoo.waitUntilServing();
+  expect(zoo.logText(followerId)).toContain('receiving a snapshot');
   await client.close();
 
   for (const word of createFourLetterWords().keys())

@@ -214,10 +214,7 @@ describe('a transfer that takes longer than initLimit but makes progress', () =>
     zoo.simulation.network.conditions.latencyMs = [200, 200];
     const startMs = zoo.simulation.nowMs;
     await zoo.settle(behind.start());
-    const servedBefore = logOf(behind).split('serving clients').length;
-    await zoo.simulation.runUntil(() => logOf(behind).split('serving clients').length > servedBefore, {
-      withinMs: 120_000,
-    });
+    await zoo.simulation.runUntil(() => behind.peer?.report.isServing === true, { withinMs: 120_000 });
     expect(zoo.simulation.nowMs - startMs).toBeGreaterThan(25_000);
     expect(logOf(leader)).toContain(kind === 'SNAP' ? 'sending a snapshot' : 'sending 100 transactions');
     expect(logOf(leader)).not.toMatch(/nothing received for|no quorum has synchronized/);

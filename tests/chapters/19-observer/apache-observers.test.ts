@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { readMetric } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
@@ -68,10 +68,7 @@ describeWithPeers([peers.apacheServer], 'observers in a mixed ensemble', () => {
     await expectToSurviveKills(zoo, members, ['follower', 5, 'leader']);
     const leader = await zoo.waitUntilServing();
     for (const id of OBSERVERS) {
-      const masterOf = async (): Promise<number> => {
-        const report = await sendFourLetterWord(zoo.member(id).clientPort, 'mntr');
-        return Number(/^zk_observer_master_id\t(-?\d+)$/m.exec(report)?.[1]);
-      };
+      const masterOf = (): Promise<number> => readMetric(zoo.member(id).clientPort, 'zk_observer_master_id');
       await eventually(`observer ${id} has an observer master`, async () => VOTERS.includes(await masterOf()));
       expect(await masterOf()).not.toBe(leader);
     }

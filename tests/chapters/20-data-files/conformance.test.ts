@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
@@ -10,21 +10,20 @@ import { EMPTY_DIGEST } from '#20-data-files/snapshot-format.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { startServer } from '#commands/server/start-server.node.js';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { createNode, exists, statOf } from '#tests/clients/requests.js';
 import { createNode as createTxn, OPEN_ACL, sampleLog } from '#tests/fixtures/sample-log.js';
 import { describeReleases, describeServers } from '#tests/harness/describe-servers.js';
+import { golden } from '#tests/harness/project-files.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 
 describeServers('at startup', (server) => {
   test.runIf(server.has('3.9.3'))('an empty last log is deleted, and the earlier ones are replayed', async () => {
-    const dataDir = createTempDirectory();
-    onTestFinished(() => removeTempDirectory(dataDir));
+    const dataDir = testDirectory();
     const files = join(dataDir, 'version-2');
     mkdirSync(files);
-    for (const name of ['snapshot.0', 'log.1'])
-      copyFileSync(new URL(`../../../chapters/20-data-files/golden/${name}`, import.meta.url), join(files, name));
+    for (const name of ['snapshot.0', 'log.1']) copyFileSync(golden(name), join(files, name));
     writeFileSync(join(files, 'log.100'), '');
     await using running = await server.start({ dataDir, config: { extendedTypesEnabled: 'true' } });
     expect(readdirSync(files)).not.toContain('log.100');
@@ -42,8 +41,7 @@ describeServers('at startup', (server) => {
     expect((await writer.reply()).header).toMatchObject({ err: -5, zxid: repeatsZxid ? 2n : 3n });
     await createNode(writer, '/after');
 
-    const dataDir = createTempDirectory();
-    onTestFinished(() => removeTempDirectory(dataDir));
+    const dataDir = testDirectory();
     cpSync(join(running.dataDir, 'version-2'), join(dataDir, 'version-2'), { recursive: true });
     await using copy = await startServer({ dataDir });
     using reader = await openSession(copy.port);
@@ -62,8 +60,7 @@ describeReleases('a snapshot', (server) => {
   });
 
   test("that already has a created node gets the parent's stat from the log, and since 3.9.4 the ACL", async () => {
-    const dataDir = createTempDirectory();
-    onTestFinished(() => removeTempDirectory(dataDir));
+    const dataDir = testDirectory();
     const files = join(dataDir, 'version-2');
     mkdirSync(files);
     writeFileSync(join(files, 'snapshot.0'), fuzzySnapshot());

@@ -1,6 +1,5 @@
-/** Tests against data files written by Apache ZooKeeper 3.8.0. See golden/README.md. */
+/** Tests against data files written by Apache ZooKeeper 3.8.0. See chapters/20-data-files/golden/README.md. */
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -14,10 +13,8 @@ import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-wr
 import { encodeEntry, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
+import { golden } from '#tests/harness/project-files.node.js';
 import { proves } from '#tests/harness/proves.js';
-
-const golden = (name: string) =>
-  fileURLToPath(new URL(`../../../chapters/20-data-files/golden/${name}`, import.meta.url));
 
 /** Reads a snapshot and serializes its contents again in the same order. */
 function copySnapshot(source: ByteSource) {

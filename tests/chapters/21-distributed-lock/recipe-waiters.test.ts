@@ -14,7 +14,7 @@ import { ReadWriteLock } from '#21-distributed-lock/read-write-lock.js';
 import { Semaphore } from '#21-distributed-lock/semaphore.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { readMetric } from '#tests/clients/four-letter-word.node.js';
 import { LOCKS, WAITERS } from '#tests/fixtures/waiting-recipes.js';
 import { describeServers, useSharedServer } from '#tests/harness/describe-servers.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
@@ -32,8 +32,7 @@ describeServers('the recipes', (server) => {
   const running = useSharedServer(server);
   const open = (options: NodeConnectOptions = {}, chroot = '') =>
     connect(`127.0.0.1:${running.port}${chroot}`, options);
-  const watchCount = async () =>
-    Number(/zk_watch_count\t(\d+)/.exec(await sendFourLetterWord(running.port, 'mntr'))?.[1]);
+  const watchCount = () => readMetric(running.port, 'zk_watch_count');
   let rootCount = 0;
   const newRoot = (): string => `/test-${rootCount++}`;
 

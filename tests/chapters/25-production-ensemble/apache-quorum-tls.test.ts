@@ -1,18 +1,17 @@
 /** Tests quorum TLS between Apache and Zoowalk servers in one ensemble. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { loadKeyStore } from '#security/tls/key-store.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { keytool } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 
-const dir = mkdtempSync(join(tmpdir(), 'zoowalk-quorum-tls-'));
-afterAll(() => rmSync(dir, { recursive: true }));
+const dir = suiteDirectory();
 const PASSWORD = 'password';
 
 describeWithPeers([peers.apacheServer], "TLS between Apache's servers and ours", () => {

@@ -1,8 +1,7 @@
 /** Tests client TLS against Apache's server and shell, with PKCS #12 and JKS stores. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
@@ -10,17 +9,17 @@ import { freePort } from '#runtime/node/free-port.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { keytool } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runZkCli } from '#tests/peers/zk-cli.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
-import { programArguments } from '#tests/processes/zoowalk-process.node.js';
+import { runZoowalk } from '#tests/processes/zoowalk-process.node.js';
 
 const authority = new CertificateAuthority();
-const dir = mkdtempSync(join(tmpdir(), 'zoowalk-apache-tls-'));
+const dir = suiteDirectory();
 const PASSWORD = 'a-password';
-afterAll(() => rmSync(dir, { recursive: true }));
 const pathOf = (name: string): string => join(dir, name);
 
 /** The `ssl.…` settings of a server. A client uses the same keys with the prefix `zookeeper.`. */
@@ -89,7 +88,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli], "TLS with Apache's server a
       'get',
       '/payout',
     ];
-    expect(await runProgram(process.execPath, [...programArguments(), ...args])).toMatchObject({
+    expect(await runZoowalk(args)).toMatchObject({
       exitCode: 0,
       stdout: 'for alice\n',
     });

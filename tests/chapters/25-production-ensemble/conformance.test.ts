@@ -1,23 +1,22 @@
 /** Conformance tests of hostname verification between servers. The test connects to server 1's election port as server 2. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { serverId } from '#14-leader-election/servers/server-id.js';
 import { encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { ConnectionClosedError, connectRaw } from '#tests/clients/raw-connection.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { describeServers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 
 const ADDRESS = '127.0.0.1';
 const REVERSE_NAME = 'localhost';
 const OTHER_NAME = 'other.example';
 
-const dir = createTempDirectory();
-afterAll(() => removeTempDirectory(dir));
+const dir = suiteDirectory();
 const authority = new CertificateAuthority();
 const { key, cert } = authority.issue('CN=server 1');
 writeFileSync(join(dir, 'server.pem'), key + cert);

@@ -1,16 +1,16 @@
 /** Tests quorum TLS on real server processes: only members are admitted, and `reconfig` changes who is a member. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
+import { siteText } from '#tests/harness/chapter-text.node.js';
 import { eventually } from '#tests/harness/eventually.node.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 
-const dir = createTempDirectory();
-afterAll(() => removeTempDirectory(dir));
+const dir = suiteDirectory();
 const authority = new CertificateAuthority();
 writeFileSync(join(dir, 'ca.pem'), authority.cert);
 
@@ -36,7 +36,7 @@ const untilLogged = (zoo: EnsembleUnderTest, pattern: RegExp): Promise<void> =>
   );
 
 test('with the recipe of the TLS page, servers form an ensemble and a client certificate cannot join it', async () => {
-  const page = readFileSync(new URL('../../../site/tls.md', import.meta.url), 'utf8');
+  const page = siteText('tls.md').source;
   const [, commands = ''] = /```sh\n([\s\S]*?)```/.exec(page) ?? [];
   const [, lines = ''] = /```ini\n([\s\S]*?)```/.exec(page) ?? [];
   expect(await runProgram('bash', ['-e'], { stdin: commands, cwd: dir })).toMatchObject({ exitCode: 0 });

@@ -10,14 +10,14 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { readMetric } from '#tests/clients/four-letter-word.node.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { isWindows } from '#tests/harness/platform.node.js';
+import { golden } from '#tests/harness/project-files.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess, type ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
@@ -118,7 +118,7 @@ test.each([
 
 test('one run with snapshot.trust.empty is enough, for members and for a standalone server', async () => {
   await using zoo = await EnsembleUnderTest.plan(IDS, [4], GENEROUS_LIMITS, [4]);
-  const log = fileURLToPath(new URL('../../../chapters/20-data-files/golden/log.1', import.meta.url));
+  const log = golden('log.1');
   for (const { dataDir } of zoo.members.values()) {
     mkdirSync(join(dataDir, 'version-2'), { recursive: true });
     copyFileSync(log, join(dataDir, 'version-2', 'log.1'));
@@ -144,9 +144,8 @@ test('one run with snapshot.trust.empty is enough, for members and for a standal
 function electionCounts(zoo: EnsembleUnderTest): Promise<number[]> {
   return Promise.all(
     IDS.map(async (id) => {
-      const metrics = await sendFourLetterWord(zoo.member(id).clientPort, 'mntr');
-      const count = Number(/^zk_looking_count\t(\d+)/m.exec(metrics)?.[1]);
-      expect(count, metrics).toBeGreaterThan(0);
+      const count = await readMetric(zoo.member(id).clientPort, 'zk_looking_count');
+      expect(count).toBeGreaterThan(0);
       return count;
     }),
   );

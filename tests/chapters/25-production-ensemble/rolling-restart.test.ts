@@ -1,6 +1,6 @@
 /** Runs the chapter's rolling upgrade procedure, including its health check after each restart. */
 import { expect, test } from 'vitest';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { readMetric } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { peers } from '#tests/peers/peers.node.js';
@@ -9,12 +9,6 @@ import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js'
 import { EnsembleLoad } from '#tests/workloads/ensemble-load.node.js';
 
 const SETTINGS = { tickTime: '500', initLimit: '30', syncLimit: '15', maxSessionTimeout: '20000' };
-
-/** The leader's `zk_synced_followers`, as `echo mntr | nc` shows it. */
-async function syncedFollowers(zoo: EnsembleUnderTest, leader: number): Promise<string | undefined> {
-  const report = await sendFourLetterWord(zoo.member(leader).clientPort, 'mntr').catch(() => '');
-  return /^zk_synced_followers\t(\d+)/m.exec(report)?.[1];
-}
 
 describeWithPeers([peers.apacheServer, peers.oldestApacheServer], 'an Apache ensemble', () => {
   test.each(['main', 'oldest'] as const)('of the %s release migrates to Zoowalk and back', async (release) => {
@@ -29,7 +23,8 @@ describeWithPeers([peers.apacheServer, peers.oldestApacheServer], 'an Apache ens
         await zoo.stop(id);
         await load.pauseWhile(implementation === 'ours' ? zoo.startZoowalk(id) : zoo.startApache(id, { release }));
         const leader = await zoo.waitUntilServing();
-        await eventually('both followers are synced', async () => (await syncedFollowers(zoo, leader)) === '2');
+        const synced = () => readMetric(zoo.member(leader).clientPort, 'zk_synced_followers').catch(() => 0);
+        await eventually('both followers are synced', async () => (await synced()) === 2);
       }
     }
     const acknowledged = await load.stop();

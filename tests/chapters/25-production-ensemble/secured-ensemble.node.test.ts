@@ -2,11 +2,9 @@
  * Runs an ensemble that is secured as for Kafka on Kubernetes: a JAAS file from the environment, SASL and TLS both for
  * clients and between servers, cert-manager's stores, and a read-only zoo.cfg.
  */
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
@@ -19,14 +17,15 @@ import {
   certManagerTrustStore,
 } from '#tests/fixtures/cert-manager-stores.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { apacheDefaults } from '#tests/peers/apache-server.node.js';
 import { runJava } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 
-const dir = mkdtempSync(join(tmpdir(), 'zoowalk-secured-'));
-afterAll(() => rmSync(dir, { recursive: true }));
+const dir = suiteDirectory();
 
 const DIGEST_MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
 writeFileSync(
@@ -67,7 +66,7 @@ test('a secured ensemble refuses anonymous writes, and keeps its data and a new 
 
 describeWithPeers([peers.apacheServer, peers.jdk], 'a secured ensemble', () => {
   test("does the same with Apache's server as a member", async () => {
-    const source = fileURLToPath(new URL('../../peers/PlainLoginModule.java', import.meta.url));
+    const source = projectPath('tests/peers/PlainLoginModule.java');
     expect(await runJava(['com.sun.tools.javac.Main', '-d', dir, source])).toMatchObject({ exitCode: 0 });
     await runSecuredEnsemble(1);
     proves('TS-09');

@@ -1,16 +1,16 @@
 /** Checks the chapter's MBeans and its samples of four-letter words against Apache's leader and followers. */
-import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { chapterText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { runJava } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 
-const LIST_MBEANS = fileURLToPath(new URL('../../peers/ListMBeans.java', import.meta.url));
+const LIST_MBEANS = projectPath('tests/peers/ListMBeans.java');
 
 const TEXT = chapterText('26-monitoring');
 

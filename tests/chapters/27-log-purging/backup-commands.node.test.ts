@@ -1,14 +1,14 @@
 /** Runs the manual's backup, restore and crontab commands verbatim against real servers. */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { startEnsemble } from '#commands/server/start-ensemble.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { siteText } from '#tests/harness/chapter-text.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 import { programArguments, startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
@@ -17,9 +17,8 @@ const TEXT = siteText('operations/backups.md');
 
 let dir: string;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'zoowalk-copies-'));
+  dir = testDirectory();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 /**
  * Runs the shell block that follows `words` in the manual, with `/data` and `/backup` replaced by test directories.

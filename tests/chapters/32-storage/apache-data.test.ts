@@ -2,8 +2,7 @@
  * Tests that data directories are interchangeable with Apache ZooKeeper's: after a clean stop or a kill, the other
  * implementation loads the same state and continues writing.
  */
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -17,6 +16,7 @@ import { readTree } from '#tests/clients/tree-image.js';
 import type { ServerProcess } from '#tests/harness/describe-server-processes.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { proves } from '#tests/harness/proves.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import {
@@ -167,8 +167,7 @@ describeWithPeers([peers.apacheServer], 'a server that is killed under load', ()
       const { dataDir } = killed;
       const completedRoots = await killUnderLoad(killed);
       expectDigestsToMatch(dataDir, harmless);
-      const history = mkdtempSync(join(tmpdir(), 'zoowalk-history-'));
-      onTestFinished(() => rmSync(history, { recursive: true, force: true }));
+      const history = testDirectory();
       cpSync(dataDir, history, { recursive: true });
       const snapshots = dataFilesOf(history, parseSnapshotName).filter((path) => !path.endsWith('snapshot.0'));
       expect(snapshots.length).toBeGreaterThan(3);

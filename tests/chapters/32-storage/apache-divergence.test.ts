@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
-import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { readMetric } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { readConvergedTree } from '#tests/processes/converged-tree.node.js';
@@ -12,9 +12,8 @@ import { EnsembleUnderTest, type Implementation } from '#tests/processes/ensembl
 
 const SETTINGS = { initLimit: '40', syncLimit: '20' };
 
-async function mismatchesOf(zoo: EnsembleUnderTest, id: number): Promise<number> {
-  const metrics = await sendFourLetterWord(zoo.member(id).clientPort, 'mntr');
-  return Number(/^zk_digest_mismatches_count\s+(\d+)/m.exec(metrics)?.[1]);
+function mismatchesOf(zoo: EnsembleUnderTest, id: number): Promise<number> {
+  return readMetric(zoo.member(id).clientPort, 'zk_digest_mismatches_count');
 }
 
 /** Writes every type of transaction in one session, including failed ones. */

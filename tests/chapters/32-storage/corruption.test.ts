@@ -12,7 +12,7 @@ import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { DryRunDisk } from '#runtime/dry-run-disk.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 import { Simulation } from '#simulator/world/simulation.js';
-import { DATABASE_SETTINGS, LOG_DIR, SNAPSHOT_DIR } from '#tests/fixtures/data-dir-fixture.js';
+import { DATABASE_SETTINGS, LOG_DIR, RECOVERY_SETTINGS, SNAPSHOT_DIR } from '#tests/fixtures/data-dir-fixture.js';
 import { DatabaseWorkload } from '#tests/fixtures/database-workload.js';
 import { ModelHistory } from '#tests/fixtures/model-history.js';
 
@@ -51,17 +51,9 @@ function startWith(path: string, bytes: Uint8Array | null): string {
   const { disk } = machine.world;
   const warnings: string[] = [];
   const log = { info() {}, warn: (message: string) => void warnings.push(message), error() {} };
-  const settings = {
-    snapshotDirectory: SNAPSHOT_DIR,
-    logDirectory: LOG_DIR,
-    extendedTypes: true,
-    digest: true,
-    maxElementBytes: 2_097_150,
-    trustEmptySnapshot: false,
-  };
   write(path, bytes);
   try {
-    const recovered = recover(new DryRunDisk(disk), log, settings);
+    const recovered = recover(new DryRunDisk(disk), log, RECOVERY_SETTINGS);
     if (!HISTORY.matches(recovered)) return recovered.isComplete ? 'WRONG DATA' : 'refused';
     const missing = LENGTH - HISTORY.lengthAt(recovered.tree.lastProcessedZxid);
     if (missing === 0) return 'all data';

@@ -2,10 +2,9 @@
  * Kills a real server process repeatedly under load. Every acknowledged write must survive, and unacknowledged writes
  * must be applied atomically and in order, or not at all. Also tests graceful shutdown.
  */
-import { mkdtempSync, readdirSync, rmSync, statSync, watch, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, statSync, watch, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
@@ -13,6 +12,7 @@ import { createNode } from '#tests/clients/requests.js';
 import { readTree } from '#tests/clients/tree-image.js';
 import type { ServerProcess } from '#tests/harness/describe-server-processes.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { isExhaustive, testSeed } from '#tests/harness/test-seed.node.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
@@ -27,9 +27,8 @@ const DATA_BYTES = 1000;
 
 let dataDir: string;
 beforeEach(() => {
-  dataDir = mkdtempSync(join(tmpdir(), 'zoowalk-kill-'));
+  dataDir = testDirectory();
 });
-afterEach(() => rmSync(dataDir, { recursive: true, force: true }));
 
 /** A low snapCount means that a snapshot is often in progress. Autopurge runs at every startup. */
 const CONFIG = { snapCount: '60', 'autopurge.purgeInterval': '1' };

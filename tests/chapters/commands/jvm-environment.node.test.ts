@@ -3,13 +3,13 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readEnvFile } from '#07-standalone-startup/config/env-file.js';
 import type { Environment } from '#07-standalone-startup/config/jvm-flags.js';
 import { findShells, type Shells } from '#commands/jvm-environment/source-scripts.node.js';
 import { loadJvmProperties, loadServerJvmProperties } from '#commands/jvm-environment.node.js';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const installed = findShells(process.env);
@@ -18,8 +18,7 @@ const FLAG = `-D${LOGIN}=true`;
 const REQUIRED = { values: { [LOGIN]: 'true' }, warnings: [] };
 
 function configDirWith(files: Record<string, string>): string {
-  const dir = createTempDirectory();
-  onTestFinished(() => removeTempDirectory(dir));
+  const dir = testDirectory();
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(dir, name)), { recursive: true });
     writeFileSync(join(dir, name), text);

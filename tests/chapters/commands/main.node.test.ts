@@ -1,12 +1,13 @@
 /** Tests the `zoowalk` command as a process. packaging.test.ts covers the published package. */
 
 import type { ChildProcess } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
-import { diskPath, exitStatusAfter, isWindows, temporaryDirectory } from '#tests/harness/platform.node.js';
+import { diskPath, exitStatusAfter, isWindows } from '#tests/harness/platform.node.js';
+import { AWKWARD_PREFIX, testDirectory } from '#tests/harness/temp-directories.node.js';
 import { HANG_TIMEOUT_MS, type RunResult, runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
 import { programArguments } from '#tests/processes/zoowalk-process.node.js';
 
@@ -14,9 +15,8 @@ const args = programArguments();
 
 let dir: string;
 beforeEach(() => {
-  dir = temporaryDirectory('zoowalk Jürgen 测试 ');
+  dir = testDirectory(AWKWARD_PREFIX);
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const zoowalk = (...extraArgs: string[]): Promise<RunResult> =>
   runProgram(process.execPath, [...args, ...extraArgs], { cwd: dir });

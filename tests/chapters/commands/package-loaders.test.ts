@@ -2,31 +2,31 @@
  * Tests that the packed library loads in an unrelated project: as CommonJS and as an ES module, in Node.js, test
  * runners and bundlers, and with its type declarations.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import * as clientSources from '#client.node.js';
 import * as sources from '#index.node.js';
 import { describeServers } from '#tests/harness/describe-servers.js';
-import { installPacked, type PackedPackage, project, runOrThrow } from '#tests/harness/packed-package.node.js';
+import { installPacked, type PackedPackage, runOrThrow } from '#tests/harness/packed-package.node.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { siteExample } from '#tests/harness/site-example.node.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { peersAreRequired } from '#tests/peers/peers.node.js';
 import { HANG_TIMEOUT_MS, runProgram } from '#tests/processes/child-process.node.js';
 
-const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-loaders-'));
+const scratch = suiteDirectory();
 let packed: PackedPackage;
 beforeAll(async () => {
   packed = await installPacked(scratch);
   // Link this project's copies of the packages that the test programs import.
   mkdirSync(join(packed.consumer, 'node_modules/@types'));
   for (const name of ['vitest', '@types/node']) {
-    symlinkSync(join(project, 'node_modules', name), join(packed.consumer, 'node_modules', name));
+    symlinkSync(projectPath('node_modules', name), join(packed.consumer, 'node_modules', name));
   }
 });
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-const tool = (name: string): string => join(project, 'node_modules/.bin', name);
+const tool = (name: string): string => projectPath('node_modules/.bin', name);
 
 /** Creates a directory with these files in the consumer project, and returns its path. */
 function createCaseDir(files: Readonly<Record<string, string>>): string {
@@ -123,7 +123,7 @@ describe('the package loads in', () => {
  * others together.
  */
 async function installJest(): Promise<{ program: string; missing: string | null }> {
-  const dir = join(project, 'node_modules/.cache/zoowalk-jest');
+  const dir = projectPath('node_modules/.cache/zoowalk-jest');
   const program = join(dir, 'node_modules/jest/bin/jest.js');
   // npm writes this file last, so it marks a complete installation.
   if (existsSync(join(dir, 'node_modules/.package-lock.json'))) return { program, missing: null };
@@ -138,7 +138,7 @@ async function installJest(): Promise<{ program: string; missing: string | null 
 
 describe('the example in README.md', () => {
   const [program = ''] =
-    readFileSync(join(project, 'README.md'), 'utf8').match(/(?<=```js\n)import[\s\S]*?(?=```)/) ?? [];
+    readFileSync(projectPath('README.md'), 'utf8').match(/(?<=```js\n)import[\s\S]*?(?=```)/) ?? [];
 
   describeServers('runs as several workers against', (server) => {
     test('payments get unique IDs and use the current settings', async () => {
@@ -267,7 +267,7 @@ describe('a strict TypeScript program compiles and runs with', () => {
       writeFileSync(join(dirOf(options), 'tsconfig.json'), JSON.stringify(config));
     }
     // TypeScript 6, because version 7 has no node10 resolution.
-    const tsc = join(project, 'node_modules/typescript/bin/tsc');
+    const tsc = projectPath('node_modules/typescript/bin/tsc');
     await runOrThrow(process.execPath, [tsc, '--build', ...cases.map(dirOf)], packed.consumer);
   });
 

@@ -9,7 +9,6 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
   utimesSync,
@@ -18,21 +17,22 @@ import {
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { installPacked, type PackedPackage, project, runOrThrow } from '#tests/harness/packed-package.node.js';
+import { beforeAll, expect, test } from 'vitest';
+import { installPacked, type PackedPackage, runOrThrow } from '#tests/harness/packed-package.node.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { type RunResult, runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
 import { spawnTestMode } from '#tests/processes/test-mode-process.node.js';
 
-const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-packaging-'));
+const scratch = suiteDirectory();
 let packed: PackedPackage;
 
 beforeAll(async () => {
   packed = await installPacked(scratch);
 });
-afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 /** The package.json that is published. */
-const manifest = JSON.parse(readFileSync(join(project, 'package.json'), 'utf8')) as {
+const manifest = JSON.parse(readFileSync(projectPath('package.json'), 'utf8')) as {
   version: string;
   scripts: Record<string, string>;
 };
@@ -158,7 +158,7 @@ test('in a checkout, the executable runs the sources if they are newer or a lab 
   mkdirSync(dirname(source), { recursive: true });
   cpSync(join(packed.stage, 'package.json'), join(checkout, 'package.json'));
   cpSync(join(packed.stage, 'dist/zoowalk.js'), bundle);
-  symlinkSync(join(project, 'node_modules'), join(checkout, 'node_modules'));
+  symlinkSync(projectPath('node_modules'), join(checkout, 'node_modules'));
   writeFileSync(source, "export const main = async (args: string[]) => console.log('sources', ...args);\n");
   const firstWord = async (args: readonly string[], env = {}) => {
     const { stdout, stderr } = await runProgram(process.execPath, [...args, bundle, '--version'], {

@@ -1,8 +1,7 @@
 import { Buffer } from 'node:buffer';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, expect, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { Clock, Connection, Network } from '#00-introduction/world.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { peerConfig } from '#08-cluster-startup/config/peer-config.js';
@@ -13,13 +12,14 @@ import { FirstReachableConnector } from '#15-fast-leader-election/connections/co
 import { encodeInitialMessage } from '#15-fast-leader-election/connections/initial-message.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { PartitionableNetwork } from '#runtime/partitionable-network.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import type { TlsConfig } from '#security/tls/tls-config.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { isLinux } from '#tests/harness/platform.node.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 
-const dir = mkdtempSync(join(tmpdir(), 'zoowalk-networks-'));
-afterAll(() => rmSync(dir, { recursive: true }));
+const dir = suiteDirectory();
 const authority = new CertificateAuthority();
 const { key, cert } = authority.issue('CN=a server');
 const storeOf = (name: string, text: string): TlsConfig['keyStore'] => {
@@ -27,7 +27,7 @@ const storeOf = (name: string, text: string): TlsConfig['keyStore'] => {
   return { path: join(dir, name), password: '', passwordPath: '' };
 };
 
-const log = { info() {}, warn() {}, error() {} };
+const log = SILENT_LOG;
 const quorumTls: TlsConfig = {
   keyStore: storeOf('own.pem', key + cert),
   trustStore: storeOf('ca.pem', authority.cert),

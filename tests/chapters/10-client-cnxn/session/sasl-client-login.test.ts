@@ -1,9 +1,6 @@
 /** Tests of SASL authentication by the client and the shell, against Zoowalk and Apache servers. */
-
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
@@ -14,19 +11,17 @@ import { ClientFixture } from '#tests/fixtures/client-fixture.js';
 import { describeServers, useSharedServer } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
-import { runProgram } from '#tests/processes/child-process.node.js';
-import { programArguments } from '#tests/processes/zoowalk-process.node.js';
+import { suiteDirectory, writeFileIn } from '#tests/harness/temp-directories.node.js';
+import { runZoowalk } from '#tests/processes/zoowalk-process.node.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'zoowalk-login-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = suiteDirectory();
 
 const MODULE = 'org.apache.zookeeper.server.auth.DigestLoginModule';
 function jaasFile(name: string, password: string): string {
   const users = `${MODULE} required user_w1="${password}";`;
   const login = `${MODULE} required username="w1" password="${password}";`;
   const text = `Server { ${users} };\nClient { ${login} };\nQuorumServer { ${users} };\nQuorumLearner { ${login} };\n`;
-  writeFileSync(join(directory, name), text);
-  return join(directory, name);
+  return writeFileIn(directory, name, text);
 }
 const FILE = jaasFile('jaas.conf', 'secret');
 const W1 = { username: 'w1', password: 'secret' };
@@ -58,15 +53,7 @@ describeServers('a client that authenticates with SASL', (server) => {
   });
 
   test('can be the shell, which reads its credentials from a JAAS file', async () => {
-    const shell = (...args: string[]) =>
-      runProgram(process.execPath, [
-        ...programArguments(),
-        'cli',
-        ...args,
-        '-server',
-        `127.0.0.1:${running.port}`,
-        'whoami',
-      ]);
+    const shell = (...args: string[]) => runZoowalk(['cli', ...args, '-server', `127.0.0.1:${running.port}`, 'whoami']);
     const { stdout } = await shell(`-Djava.security.auth.login.config=${FILE}`);
     expect(stdout).toMatch(/^sasl: w1$/m);
     const wrong = await shell(`-Djava.security.auth.login.config=${jaasFile('wrong.conf', 'Secret')}`);

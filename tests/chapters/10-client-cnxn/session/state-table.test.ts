@@ -12,7 +12,9 @@ import { retry } from '#13-curator/retry.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import { expireSession } from '#tests/clients/expire-session.node.js';
+import { siteText } from '#tests/harness/chapter-text.node.js';
 import { describeServers, useSharedServer } from '#tests/harness/describe-servers.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 /** A client behind a proxy, with a node of its own on which it has a watch. */
@@ -28,7 +30,7 @@ interface Subject {
 /** Makes a call, and describes the result in the words of the table. */
 type Probe = (subject: Subject) => string | Promise<string>;
 
-const page = readFileSync(new URL('../../../../site/the-client.md', import.meta.url), 'utf8');
+const page = siteText('the-client.md').source;
 const [[, ...states] = [], , ...rows] = (/^\| Call \| Connected \|.*?\n\n/ms.exec(page)?.[0] ?? '')
   .trim()
   .split('\n')
@@ -214,7 +216,7 @@ const cells = rows.flatMap(([names = '', ...results]) =>
 test('the table covers every state and every public member of the client', () => {
   expect(states).toEqual(Object.keys(STATES));
   expect(new Set(cells.map(({ name }) => name))).toEqual(new Set(Object.keys(PROBES)));
-  const source = readFileSync(new URL('../../../../chapters/10-client-cnxn/zookeeper.ts', import.meta.url), 'utf8');
+  const source = readFileSync(projectPath('chapters/10-client-cnxn/zookeeper.ts'), 'utf8');
   const isHidden = (name: string) =>
     new RegExp(`(@internal\\s+\\*/\\s+|private |protected override )(get )?${name}\\b`).test(source);
   const covered = new Set(Object.keys({ ...OPERATIONS, ...PROBES }).flatMap((name) => name.split(/\W/)));

@@ -1,25 +1,19 @@
 /** Tests the admin server with TLS: HTTPS only, port unification and client certificates. */
 import { Buffer } from 'node:buffer';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
+import { suiteDirectory, writeFileIn } from '#tests/harness/temp-directories.node.js';
 
 const authority = new CertificateAuthority();
-const dir = mkdtempSync(join(tmpdir(), 'zoowalk-admin-tls-'));
-afterAll(() => rmSync(dir, { recursive: true }));
+const dir = suiteDirectory();
 
-function file(name: string, text: string): string {
-  writeFileSync(join(dir, name), text);
-  return join(dir, name);
-}
+const file = (name: string, text: string): string => writeFileIn(dir, name, text);
 
 const serverIdentity = authority.issue('CN=zoo1');
 const KEY_STORE = { 'ssl.quorum.keyStore.location': file('zoo1.pem', serverIdentity.key + serverIdentity.cert) };

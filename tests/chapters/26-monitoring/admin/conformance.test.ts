@@ -6,18 +6,18 @@ import http from 'node:http';
 import https from 'node:https';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { generateDigest } from '#03-acl/auth-providers.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { startServer } from '#commands/server/start-server.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { createNode, exists, setData } from '#tests/clients/requests.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { describeServers, useSharedServer } from '#tests/harness/describe-servers.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 
 const AS_ROOT = { headers: { Authorization: 'digest root:secret' } };
 
@@ -50,8 +50,7 @@ const COMMANDS = [
   ['AD-25', 'zabstate', 'voting zabstate'],
 ] as const;
 
-const directory = createTempDirectory();
-afterAll(() => removeTempDirectory(directory));
+const directory = suiteDirectory();
 const authority = new CertificateAuthority();
 const identity = authority.issue('CN=zoo1');
 writeFileSync(join(directory, 'server.pem'), identity.key + identity.cert);

@@ -4,15 +4,14 @@
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { expect, test } from 'vitest';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { openSession, type RawSession } from '#tests/clients/raw-session.node.js';
 import { createNode } from '#tests/clients/requests.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { programArguments, startZoowalkProcess, type ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
-const folder = createTempDirectory();
-afterAll(() => removeTempDirectory(folder));
+const folder = suiteDirectory();
 
 const HEAP_WARNING = /the heap is at \d+% \(\d+ of 48 MiB\).*NODE_OPTIONS=--max-old-space-size=96/;
 const pathOf = (i: number): string => `/${i}`.padEnd(4000, 'ñ€');

@@ -1,27 +1,20 @@
 /** Compares the Apache-compatible output of `zoowalk files` with the output of Apache's own tools. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { runFilesCommand } from '#tests/fixtures/run-files-command.node.js';
 import { sampleLog } from '#tests/fixtures/sample-log.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { golden } from '#tests/harness/project-files.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { runJava } from '#tests/peers/java.node.js';
 import { apacheHas, peers } from '#tests/peers/peers.node.js';
 
-const golden = (name: string): string =>
-  fileURLToPath(new URL(`../../../../chapters/20-data-files/golden/${name}`, import.meta.url));
-
-let dir: string;
-beforeAll(() => {
-  dir = mkdtempSync(join(tmpdir(), 'zoowalk-files-'));
-});
-afterAll(() => rmSync(dir, { recursive: true, force: true }));
+const dir = suiteDirectory();
 
 /** Runs one of Apache's tools and returns its standard output. */
 async function runApacheTool(tool: string, args: readonly string[], stdin = ''): Promise<string> {

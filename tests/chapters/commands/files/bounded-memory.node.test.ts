@@ -3,28 +3,26 @@ import { Buffer } from 'node:buffer';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { newStat } from '#01-data-model/data-node.js';
 import { AdHash, DIGEST_VERSION, nodeDigest } from '#01-data-model/digest/tree-digest.js';
 import { NO_SESSION, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { sampleLog } from '#tests/fixtures/sample-log.js';
+import { BUNDLE } from '#tests/harness/project-files.node.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 
-const PROGRAM = fileURLToPath(new URL('../../../../dist/zoowalk.js', import.meta.url));
 const HEAP_MB = 48;
 /** The node names alone exceed the heap limit. */
 const NODES = 60_000;
 const NAME_CHARACTERS = 1000;
 
-let dir: string;
+const dir = suiteDirectory();
 let snapshot: string;
 
 /** Writes a snapshot, followed by a log with the first transaction of a later epoch. */
 beforeAll(() => {
-  dir = createTempDirectory();
   mkdirSync(join(dir, 'version-2'));
   const writer = new SnapshotWriter();
   const sum = new AdHash();
@@ -44,7 +42,6 @@ beforeAll(() => {
   const { bytes } = sampleLog([{ header, body: { type, record: { timeOut: 4000 } }, digest }]);
   writeFileSync(join(dir, 'version-2', 'log.200000001'), bytes);
 });
-afterAll(() => removeTempDirectory(dir));
 
 test.each([
   ['compare', () => ['compare', snapshot, snapshot], 'have the same nodes'],
@@ -52,7 +49,7 @@ test.each([
   ['snapshot -json', () => ['snapshot', '-json', snapshot], '"name":"zookeeper"'],
   ['repair', () => ['repair', '--dry-run', dir], 'everything up to transaction 0x200000001'],
 ])('files %s runs in bounded memory', (_, args, expected) => {
-  const command = [`--max-old-space-size=${HEAP_MB}`, PROGRAM, 'files', ...args()];
+  const command = [`--max-old-space-size=${HEAP_MB}`, BUNDLE, 'files', ...args()];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8', maxBuffer: 2 ** 28 });
   expect(status, stderr).toBe(0);
   expect(stdout.includes(expected)).toBe(true);

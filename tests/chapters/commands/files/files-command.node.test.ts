@@ -2,8 +2,7 @@
 
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { txnLogHeader } from '#20-data-files/txn-log-format.js';
@@ -11,22 +10,19 @@ import { readTxnLog, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
 import { runFilesCommand } from '#tests/fixtures/run-files-command.node.js';
 import { createNode, sampleLog } from '#tests/fixtures/sample-log.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
-import { temporaryDirectory } from '#tests/harness/platform.node.js';
+import { golden } from '#tests/harness/project-files.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { runJava } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-
-const golden = (name: string): string =>
-  fileURLToPath(new URL(`../../../../chapters/20-data-files/golden/${name}`, import.meta.url));
 
 let dir: string;
 let log: string;
 beforeEach(() => {
-  dir = temporaryDirectory('zoowalk-files-');
+  dir = testDirectory();
   log = join(dir, 'log.1');
   copyFileSync(golden('log.1'), log);
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const entriesIn = (path: string): TxnLogEntry[] => [...readTxnLog(bufferSource(path, readFileSync(path)))];
 

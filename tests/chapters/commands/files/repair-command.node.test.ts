@@ -11,24 +11,22 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { runFilesCommand } from '#tests/fixtures/run-files-command.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
-import { diskPath, temporaryDirectory } from '#tests/harness/platform.node.js';
+import { diskPath } from '#tests/harness/platform.node.js';
+import { golden } from '#tests/harness/project-files.node.js';
+import { AWKWARD_PREFIX, testDirectory } from '#tests/harness/temp-directories.node.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-
-const golden = (name: string): string =>
-  fileURLToPath(new URL(`../../../../chapters/20-data-files/golden/${name}`, import.meta.url));
 
 let tempDir: string;
 let data: string;
 let into: string;
 beforeEach(() => {
-  tempDir = temporaryDirectory('zoowalk Jürgen 测试 ');
+  tempDir = testDirectory(AWKWARD_PREFIX);
   [data, into] = [join(tempDir, 'data'), join(tempDir, 'into')];
   mkdirSync(join(data, 'version-2'), { recursive: true });
   for (const name of ['snapshot.0', 'log.1']) {
@@ -36,7 +34,6 @@ beforeEach(() => {
   }
   writeFileSync(join(data, 'myid'), '2\n');
 });
-afterEach(() => rmSync(tempDir, { recursive: true, force: true }));
 
 /** Flips a bit in transaction 0x9. */
 function corruptLog(): void {

@@ -1,18 +1,18 @@
 /** Tests the data directory lock, and that a locked directory can still be copied. */
 
-import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
-import { diskPath, temporaryDirectory } from '#tests/harness/platform.node.js';
+import { diskPath } from '#tests/harness/platform.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 let dir: string;
 beforeEach(() => {
-  dir = temporaryDirectory('zoowalk-lock-');
+  dir = testDirectory();
 });
-afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const start = (options: StartServerOptions) => startServer({ quiet: true, ...options });
 const inUse = (path: string): string =>

@@ -1,16 +1,14 @@
 /** Tests a server and a shell whose security settings come from the environment, as with Apache's scripts. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
-import { runProgram } from '#tests/processes/child-process.node.js';
-import { programArguments, startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
+import { expect, test } from 'vitest';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
+import { runZoowalk, startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const MODULE = 'org.apache.kafka.common.security.plain.PlainLoginModule';
 
 test('a JAAS file and required SASL in the JVM flags keep anonymous clients out', async () => {
-  const dir = createTempDirectory();
-  onTestFinished(() => removeTempDirectory(dir));
+  const dir = testDirectory();
   const jaasFlag = (name: string, text: string): string => {
     writeFileSync(join(dir, name), text);
     return `-Djava.security.auth.login.config=${join(dir, name)}`;
@@ -25,11 +23,7 @@ test('a JAAS file and required SASL in the JVM flags keep anonymous clients out'
     },
   });
   const create = (env: Record<string, string>) =>
-    runProgram(
-      process.execPath,
-      [...programArguments(), 'cli', '-server', `127.0.0.1:${server.port}`, 'create', '/a'],
-      { env },
-    );
+    runZoowalk(['cli', '-server', `127.0.0.1:${server.port}`, 'create', '/a'], { env });
 
   // A server's JAAS file has no Client section, so this shell connects without SASL.
   const anonymous = await create({ JVMFLAGS: `${serverFlag} -Dkafka.password=secret` });

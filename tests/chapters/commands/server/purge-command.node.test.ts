@@ -1,33 +1,30 @@
 /** Tests `zoowalk purge` on a directory written by a real server, and compares it with Apache's tool. */
 
-import { cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { runJava } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
-import { programArguments } from '#tests/processes/zoowalk-process.node.js';
+import type { RunResult } from '#tests/processes/child-process.node.js';
+import { runZoowalk } from '#tests/processes/zoowalk-process.node.js';
 
-let dir: string;
+const dir = suiteDirectory();
 let written: string;
 
 beforeAll(async () => {
-  dir = mkdtempSync(join(tmpdir(), 'zoowalk-purge-'));
   written = join(dir, 'written');
   await using server = await startServer({ dataDir: written, config: { snapCount: 20 }, quiet: true });
   const client = await connect(server.connectString);
   for (let i = 0; i < 200; i++) await client.create(`/node-${i}`);
   await client.close();
 });
-afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
-const purge = (...args: string[]): Promise<RunResult> =>
-  runProgram(process.execPath, [...programArguments(), 'purge', ...args], { cwd: dir });
+const purge = (...args: string[]): Promise<RunResult> => runZoowalk(['purge', ...args], { cwd: dir });
 
 const filesIn = (name: string): string[] =>
   readdirSync(join(dir, name, 'version-2'))

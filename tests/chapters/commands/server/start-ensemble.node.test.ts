@@ -1,5 +1,4 @@
-import { rmSync } from 'node:fs';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
@@ -7,8 +6,8 @@ import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type RunningEnsemble, startEnsemble } from '#commands/server/start-ensemble.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { temporaryDirectory } from '#tests/harness/platform.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { AWKWARD_PREFIX, testDirectory } from '#tests/harness/temp-directories.node.js';
 
 const QUIET = { config: { tickTime: 500 } };
 
@@ -93,8 +92,7 @@ test('leader() rejects when there is no quorum', async () => {
 });
 
 test('an explicit dataDir is kept, and can be reused with the same number of members', async () => {
-  const dataDir = temporaryDirectory('zoowalk Jürgen 测试 ');
-  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  const dataDir = testDirectory(AWKWARD_PREFIX);
   {
     await using zoo = await startEnsemble(3, { ...QUIET, dataDir });
     const client = await connect(zoo.connectString);

@@ -10,6 +10,7 @@ import { type StartServerOptions, startServer } from '#commands/server/start-ser
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { libraryForPrograms } from '#tests/harness/current-build.node.js';
 import { diskPath, isWindows, temporaryDirectory } from '#tests/harness/platform.node.js';
+import { golden } from '#tests/harness/project-files.node.js';
 import { spawnManaged } from '#tests/processes/child-process.node.js';
 
 /** A private temporary directory, so that a test sees only its own files. */
@@ -142,10 +143,9 @@ describe('fault injection', () => {
 });
 
 test("loads a compressed snapshot written by Apache's server", async () => {
-  const golden = new URL('../../../../chapters/20-data-files/golden/', import.meta.url);
   const dataDir = diskPath(dir, 'data');
   mkdirSync(join(dataDir, 'version-2'), { recursive: true });
-  for (const name of ['log.1', 'snapshot.1b.gz']) copyFileSync(new URL(name, golden), join(dataDir, 'version-2', name));
+  for (const name of ['log.1', 'snapshot.1b.gz']) copyFileSync(golden(name), join(dataDir, 'version-2', name));
   const config = { extendedTypesEnabled: 'true' };
   await using server = await startServer({ dataDir, config, quiet: true });
   const client = await connect(server.connectString);

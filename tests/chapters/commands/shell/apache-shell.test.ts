@@ -4,11 +4,11 @@ import { describeServers, describeWithPeers } from '#tests/harness/describe-serv
 import { proves } from '#tests/harness/proves.js';
 import { apacheHas, peers } from '#tests/peers/peers.node.js';
 import { runZkCli, runZkCliCommand } from '#tests/peers/zk-cli.node.js';
-import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
-import { programArguments } from '#tests/processes/zoowalk-process.node.js';
+import type { RunResult } from '#tests/processes/child-process.node.js';
+import { runZoowalk } from '#tests/processes/zoowalk-process.node.js';
 
 const runOurs = (port: number, words: readonly string[], stdin = ''): Promise<RunResult> =>
-  runProgram(process.execPath, [...programArguments(), 'cli', '-server', `127.0.0.1:${port}`, ...words], { stdin });
+  runZoowalk(['cli', '-server', `127.0.0.1:${port}`, ...words], { stdin });
 
 const OPTIONS_SINCE_3_9 = [
   'get -x /zookeeper',

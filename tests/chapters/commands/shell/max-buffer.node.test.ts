@@ -1,20 +1,15 @@
 /** Tests `jute.maxbuffer` in the shell: its sources, and a directory whose listing exceeds the default. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { parsePropertyOptions } from '#07-standalone-startup/config/jvm-flags.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { describeServers } from '#tests/harness/describe-servers.js';
-import { runProgram } from '#tests/processes/child-process.node.js';
-import { programArguments } from '#tests/processes/zoowalk-process.node.js';
+import { testDirectory, writeFileIn } from '#tests/harness/temp-directories.node.js';
+import { runZoowalk } from '#tests/processes/zoowalk-process.node.js';
 
 function writeConfiguration(text: string): string {
-  const dir = createTempDirectory();
-  onTestFinished(() => removeTempDirectory(dir));
-  writeFileSync(join(dir, 'client.cfg'), text);
-  return join(dir, 'client.cfg');
+  const dir = testDirectory();
+  return writeFileIn(dir, 'client.cfg', text);
 }
 
 const read = (path: string | null, args: readonly string[], environment: Record<string, string>) =>
@@ -44,8 +39,7 @@ describeServers('a directory with 1.2 MB of names', (server) => {
     await using client = await connect(address);
     await client.ensurePath('/app/big');
     await Promise.all(Array.from({ length: 600 }, (_, i) => client.create(`/app/big/${`${i}`.padEnd(2000, 'x')}`)));
-    const shell = (args: readonly string[], env = {}) =>
-      runProgram(process.execPath, [...programArguments(), 'cli', '-server', address, ...args], { env });
+    const shell = (args: readonly string[], env = {}) => runZoowalk(['cli', '-server', address, ...args], { env });
 
     const option = '-Djute.maxbuffer=3145728';
     const failures = await Promise.all(

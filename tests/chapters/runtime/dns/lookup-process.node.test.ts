@@ -2,11 +2,12 @@ import dns from 'node:dns';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { LOOKUP_TIMEOUT_MS, LookupProcess, resolverFlags } from '#runtime/dns/lookup-process.node.js';
 import { systemResolver } from '#runtime/dns/system-resolver.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { FakeDns } from '#tests/processes/fake-dns.node.js';
 
 const HEALTHY = [{ address: '127.0.0.2', family: 4 }];
-const log = { info() {}, warn() {}, error() {} };
+const log = SILENT_LOG;
 
 /** Installs a fake DNS resolver in child processes that start during this test. */
 function installFakeDns(): void {

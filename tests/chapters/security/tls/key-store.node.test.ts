@@ -1,24 +1,23 @@
 import { Buffer } from 'node:buffer';
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { loadKeyStore, loadTrustStore } from '#security/tls/key-store.node.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import { subjectOf } from '#security/tls/x500-name.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { keytool } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 
 const authority = new CertificateAuthority();
 const zoo1 = authority.issue('CN=zoo1,O=Example');
-const directory = mkdtempSync(join(tmpdir(), 'zoowalk-keys-'));
+const directory = suiteDirectory();
 const PASSWORD = 'correct horse';
-afterAll(() => rmSync(directory, { recursive: true }));
 
 const pathOf = (name: string): string => join(directory, name);
 

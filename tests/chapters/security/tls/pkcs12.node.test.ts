@@ -1,11 +1,10 @@
 import { Buffer } from 'node:buffer';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as asn1 from 'asn1js';
 import fc from 'fast-check';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { childAt, childrenOf, contentOf, type DerValue, encodingOf, readDer, tagOf } from '#security/tls/der.js';
 import { loadKeyStore, loadTrustStore } from '#security/tls/key-store.node.js';
 import { Pkcs12Password } from '#security/tls/pkcs12-password.node.js';
@@ -17,12 +16,12 @@ import {
 } from '#tests/fixtures/cert-manager-stores.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { keytool } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'zoowalk-pkcs12-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = suiteDirectory();
 
 let fileCount = 0;
 const newPath = (): string => join(directory, `${fileCount++}`);

@@ -1,18 +1,18 @@
 /** Tests which certificates a trust store admits, on both sides of a connection. */
 import { Buffer } from 'node:buffer';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { TLS_PROTOCOLS, type TlsProtocol } from '#security/tls/tls-config.js';
 import { TlsKeys } from '#security/tls/tls-keys.node.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
 import { CertificateAuthority, type CertificateOptions, type KeyAndCert } from '#tests/fixtures/certificates.node.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 
-const directory = mkdtempSync(join(tmpdir(), 'zoowalk-anchors-'));
-afterAll(() => rmSync(directory, { recursive: true }));
+const directory = suiteDirectory();
 
-const log = { info() {}, warn() {}, error() {} };
+const log = SILENT_LOG;
 const SUBJECT = 'CN=localhost';
 const authority = new CertificateAuthority('CN=a CA that is not trusted');
 const selfSigned = (options: CertificateOptions = {}): KeyAndCert =>

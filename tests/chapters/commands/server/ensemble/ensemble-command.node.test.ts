@@ -1,31 +1,23 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { exitStatusAfter, isWindows } from '#tests/harness/platform.node.js';
+import { BUNDLE } from '#tests/harness/project-files.node.js';
+import { AWKWARD_PREFIX, testDirectory } from '#tests/harness/temp-directories.node.js';
 import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
-
-const program = fileURLToPath(new URL('../../../../../dist/zoowalk.js', import.meta.url));
 
 /** The client, quorum, election and admin ports of three servers, relative to `--port`. */
 const PORT_OFFSETS = [0, 707, 1707, 2707].flatMap((offset) => [offset, offset + 1, offset + 2]);
 
-function createWorkDir(): string {
-  const dir = mkdtempSync(join(tmpdir(), 'zoowalk Jürgen 测试 '));
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
-  return dir;
-}
+const createWorkDir = (): string => testDirectory(AWKWARD_PREFIX);
 
 /** Starts the command without a terminal and collects its output. */
 async function startCommand() {
   const port = await freePort(PORT_OFFSETS);
-  const child = spawnManaged(process.execPath, [program, 'ensemble', '--port', String(port)], {
+  const child = spawnManaged(process.execPath, [BUNDLE, 'ensemble', '--port', String(port)], {
     stdio: ['pipe', 'pipe', 'inherit'],
     cwd: createWorkDir(),
   });
@@ -96,11 +88,11 @@ const isRefused = (port: number): Promise<boolean> =>
 test('reports a port in use and an invalid count', async () => {
   const { port, waitForLine } = await startCommand();
   await waitForLine(/leader, epoch 1/);
-  const second = await runProgram(process.execPath, [program, 'ensemble', '--port', String(port)], {
+  const second = await runProgram(process.execPath, [BUNDLE, 'ensemble', '--port', String(port)], {
     cwd: createWorkDir(),
   });
   expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/127.0.0.1:\d+: address already in use/) });
   expect(second.stderr).toContain('If a port is already in use, choose a different range with --port.');
-  const wrong = await runProgram(process.execPath, [program, 'ensemble', 'three']);
+  const wrong = await runProgram(process.execPath, [BUNDLE, 'ensemble', 'three']);
   expect(wrong).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('Expected an integer from 2 to 9.') });
 });

@@ -1,19 +1,19 @@
 /** Runs the site's pytest and JUnit examples in a directory that has only them and a copy of the executable. */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { expect, test } from 'vitest';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { BUNDLE } from '#tests/harness/project-files.node.js';
 import { siteExample } from '#tests/harness/site-example.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { jvmOptions } from '#tests/peers/java.node.js';
 import { javaBinary, peers, systemPython } from '#tests/peers/peers.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 
 /** Creates the project, and returns a function that runs a program in it and returns its standard output. */
 function createProject(files: readonly string[]): (command: string, args: readonly string[]) => Promise<string> {
-  const cwd = createTempDirectory();
-  onTestFinished(() => removeTempDirectory(cwd));
-  copyFileSync(new URL('../../../../../dist/zoowalk.js', import.meta.url), join(cwd, 'zoowalk.js'));
+  const cwd = testDirectory();
+  copyFileSync(BUNDLE, join(cwd, 'zoowalk.js'));
   for (const file of files) writeFileSync(join(cwd, file), siteExample(file));
   const env = { PATH: `${dirname(process.execPath)}${delimiter}${process.env.PATH}` };
   return async (command, args) => {

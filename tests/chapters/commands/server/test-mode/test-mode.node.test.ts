@@ -1,34 +1,32 @@
 /** Tests `zoowalk server --test` and `zoowalk ensemble --test` as processes. */
 import { once } from 'node:events';
-import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { EnsembleStatus } from '#commands/server/status.js';
 import { freePort } from '#runtime/node/free-port.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
-import { isWindows, temporaryDirectory } from '#tests/harness/platform.node.js';
+import { isWindows } from '#tests/harness/platform.node.js';
 import { siteExample } from '#tests/harness/site-example.node.js';
-import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
+import { AWKWARD_PREFIX, testDirectory } from '#tests/harness/temp-directories.node.js';
+import { spawnManaged } from '#tests/processes/child-process.node.js';
 import { spawnInteractive } from '#tests/processes/interactive-process.node.js';
 import { spawnTestMode } from '#tests/processes/test-mode-process.node.js';
-import { programArguments } from '#tests/processes/zoowalk-process.node.js';
+import { programArguments, runZoowalk } from '#tests/processes/zoowalk-process.node.js';
 
-const CLIENT = { retryDelayMs: 20, log: { info() {}, warn() {}, error() {} } };
+const CLIENT = { retryDelayMs: 20, log: SILENT_LOG };
 const OK = { ok: true };
 const failure = (text: string) => ({ ok: false, error: expect.stringContaining(text) });
 
-function createWorkDir(): string {
-  const dir = temporaryDirectory('zoowalk Jürgen 测试 ');
-  onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
-  return dir;
-}
+const createWorkDir = (): string => testDirectory(AWKWARD_PREFIX);
 
 /** Runs the command to its end in a directory that also receives its temporary files. */
 function runIn(cwd: string, args: readonly string[], stdin = '') {
   const env = { TMPDIR: cwd, TEMP: cwd };
-  return runProgram(process.execPath, [...programArguments(), ...args, '--test'], { cwd, env, stdin });
+  return runZoowalk([...args, '--test'], { cwd, env, stdin });
 }
 
 async function expectRefused(connectString: string): Promise<void> {
