@@ -1,12 +1,12 @@
 /** The commands of `npm run bug`. Each returns the text to print. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { formatSequenceDiagram } from '#simulator/diagram/sequence-diagram.js';
 import { grade } from '../grading/grade.node.js';
 import { type Failure, firstFailure, type Trace } from '../grading/result.js';
 import { copyWorkspace, LabError, readText } from '../project.node.js';
 import { selectEntries } from '../report/diagram-selection.js';
 import { formatReport } from '../report/report.js';
-import { formatSequenceDiagram } from '../report/sequence-diagram.js';
 import { type Theme, wrap } from '../report/theme.js';
 import { invariantsOfCase, runCase, runLearnerTest } from './case-runs.node.js';
 import {

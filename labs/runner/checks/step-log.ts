@@ -1,4 +1,6 @@
 /** The calls and prints of one attempt, in order. Code that prints endlessly cannot exhaust the memory. */
+
+import { formatPrint } from '#simulator/diagram/sequence-diagram.js';
 import { elideMiddle } from '../report/outline.js';
 
 /** When and where a step happened. Outside a simulation, the time and the number of entries are 0. */
@@ -109,8 +111,7 @@ const clip = (text: string): string =>
     ? text
     : `${text.slice(0, MAX_CHARS_PER_PRINT).split('').join('')}… ${text.length - MAX_CHARS_PER_PRINT} more characters`;
 
-/** `zk5 prints: …` */
-export const formatPrint = (machine: string, text: string): string => `${machine} prints: ${text}`.trimStart();
+export { formatPrint };
 
 export function formatStep({ kind, depth, machine, text, line }: Step): string {
   if (kind === 'print') return '  '.repeat(depth) + formatPrint(machine, text);

@@ -1,4 +1,5 @@
 /** The result of grading, as consumed by the report, the JSON and CSV output, and `labs:verify`. */
+import type { DiagramEntry } from '#simulator/diagram/sequence-diagram.js';
 import type { SafetyInvariant } from './safety.js';
 import type { UnwrittenGap } from './unwritten.js';
 
@@ -85,18 +86,7 @@ export interface SourceLocation {
   readonly column: number;
 }
 
-/** One entry of a sequence diagram. */
-export interface DiagramEntry {
-  readonly atMs: number;
-  readonly kind: 'packet' | 'event' | 'note' | 'print';
-  /** The machine; empty for a note from the check, and for a print in a call that the check made directly. */
-  readonly from: string;
-  /** Empty for an event that is local to one machine. */
-  readonly to: string;
-  readonly text: string;
-  /** Whether a packet never arrived. */
-  readonly isLost: boolean;
-}
+export type { DiagramEntry };
 
 export interface GradeResult {
   /** `11-session-buckets`. */

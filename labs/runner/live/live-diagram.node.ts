@@ -1,6 +1,7 @@
 /** Collects the events of real servers and renders them as a sequence diagram. */
+
+import { formatSequenceDiagram } from '#simulator/diagram/sequence-diagram.js';
 import type { DiagramEntry } from '../grading/result.js';
-import { formatSequenceDiagram } from '../report/sequence-diagram.js';
 import { terminalTheme } from '../report/terminal.node.js';
 
 /** Per section. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { formatSequenceDiagram } from '#simulator/diagram/sequence-diagram.js';
 import type { DiagramEntry } from '../grading/result.js';
-import { formatSequenceDiagram } from './sequence-diagram.js';
 import { Theme } from './theme.js';
 
 const plain = (hasUnicode: boolean, width = 80) => new Theme({ width, hasColor: false, hasUnicode });

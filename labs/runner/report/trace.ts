@@ -1,10 +1,11 @@
 /** Formats what happened in a check: a sequence diagram or a list of calls, with the learner's prints among them. */
+
+import { formatSequenceDiagram } from '#simulator/diagram/sequence-diagram.js';
 import { formatCount } from '../checks/budget.js';
 import type { Layer, Trace } from '../grading/result.js';
 import { selectEntries } from './diagram-selection.js';
 import { formatLabeled } from './labeled.js';
 import { TRACE_LABELS } from './outline.js';
-import { formatSequenceDiagram } from './sequence-diagram.js';
 import { Theme, wrap } from './theme.js';
 
 export interface TraceOptions {

@@ -40,6 +40,6 @@ test('a run that violates an invariant is shrunk and drawn as a diagram', async 
     /^seed \d+: 3 servers, 1 client, ideal network, fast disks, rare snapshots\s*$/,
   );
   expect(formatEnsembleDiagram(smallest)).toMatch(
-    /^ +ms +zoo1 +zoo2 +zoo3\n[\s\S]* leads in epoch 1, at 0\.0\n[\s\S]* logged 1\.\d+, applied 1\.\d+/,
+    /^ +ms +zoo1 +zoo2 +zoo3\n[\s\S]* leads in epoch 1, at 0\.0 [\s\S]* logged 1\.\d+, applied 1\.\d+/,
   );
 });

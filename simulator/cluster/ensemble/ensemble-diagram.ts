@@ -1,20 +1,21 @@
 /**
- * Draws a run as a text diagram. Time runs downward, each server has a column, and a zxid is written as
- * `epoch.counter`.
+ * Selects what a run's sequence diagram shows: faults, changes of role, and how far each server has got in between. A
+ * zxid is written as `epoch.counter`.
  *
- *        ms  zoo1                        zoo2                        zoo3
- *      2100  leads in epoch 1, at 0.0    follows in epoch 1, at 0.0  follows in epoch 1, at 0.0
- *      4500  logged 1.35, applied 1.35   logged 1.35, applied 1.34   logged 1.33, applied 1.32
- *      4500  loses power
+ *         ms   zoo1                          zoo2
+ *     2100.0     * leads in epoch 1, at 0.0    |
+ *     4499.2     * logged 1.35, applied 1.34   |
+ *     4500.0     |                 loses power *
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { ZabEvent } from '#simulator/checkers/zab-event.js';
 import type { EnsembleFaultRun } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import type { MachineEntry } from '#simulator/cluster/server/transcript.js';
+import { type DiagramEntry, formatSequenceDiagram, plainTheme } from '#simulator/diagram/sequence-diagram.js';
 
-const COLUMN_WIDTH = 30;
-const TIME_WIDTH = 8;
+/** Wide enough for a position. */
+const LANE_WIDTH = 30;
 
 /** A server's last logged and last applied zxids. */
 interface Position {
@@ -22,7 +23,7 @@ interface Position {
   readonly applied: Zxid;
 }
 
-/** Shorter than the transcript's wording, to fit a column. */
+/** Shorter than the transcript's wording, to fit a lane. */
 const EVENT_LABELS: Partial<Record<MachineEntry['kind'], string>> = {
   crash: 'loses power',
   kill: 'is killed',
@@ -34,98 +35,66 @@ const EVENT_LABELS: Partial<Record<MachineEntry['kind'], string>> = {
 };
 
 export function formatEnsembleDiagram({ zoo, events, transcript }: EnsembleFaultRun): string {
-  const diagram = new Diagram(zoo.members.map(({ machine }) => machine.name));
+  const servers = zoo.members.map(({ machine }) => machine.name);
+  const diagram = new Diagram();
   const machineEvents = transcript.entries.filter(
     (entry): entry is MachineEntry => entry.kind !== 'packet' && entry.kind !== 'log' && entry.kind !== 'refused',
   );
   const all = [...events, ...machineEvents].sort((one, other) => one.atMs - other.atMs);
   for (const event of all) {
     if ('server' in event) diagram.addEvent(event.atMs, `zoo${event.server}`, event);
-    else if (event.to === null) diagram.write(event.atMs, event.machine, EVENT_LABELS[event.kind] ?? event.text);
-    else diagram.write(event.atMs, event.machine, `${EVENT_LABELS[event.kind] ?? event.kind}: ${event.to}`);
+    else if (servers.includes(event.machine))
+      diagram.write(event.atMs, event.machine, EVENT_LABELS[event.kind] ?? event.text, event.to);
   }
-  return diagram.text();
+  return `${formatSequenceDiagram(diagram.finish(), plainTheme(servers.length, LANE_WIDTH)).join('\n')}\n`;
 }
 
 class Diagram {
-  private readonly columns: readonly string[];
-  private readonly lines: string[];
+  private readonly entries: DiagramEntry[] = [];
   private readonly positions = new Map<string, Position>();
-  /** The columns whose position has changed since it was last printed. */
-  private readonly advanced = new Set<string>();
-  private row: { readonly atMs: number; readonly cells: Map<string, string> } | null = null;
+  /** For each server whose position has changed since it was last shown, the entry that will show it. */
+  private readonly advances = new Map<string, DiagramEntry>();
 
-  constructor(columns: readonly string[]) {
-    this.columns = columns;
-    this.lines = [this.formatRow('ms', (column) => column)];
+  finish(): DiagramEntry[] {
+    this.flushPositions();
+    return this.entries;
   }
 
-  text(): string {
-    this.endRow();
-    this.flushPositions(null);
-    return this.lines.join('');
-  }
-
-  addEvent(atMs: number, column: string, event: ZabEvent): void {
-    const { logged, applied } = this.positions.get(column) ?? { logged: 0n as Zxid, applied: 0n as Zxid };
+  addEvent(atMs: number, server: string, event: ZabEvent): void {
+    const { logged, applied } = this.positions.get(server) ?? { logged: 0n as Zxid, applied: 0n as Zxid };
     if (event.kind === 'proposes' || event.kind === 'logs')
-      this.updatePosition(atMs, column, { logged: event.txn.zxid, applied });
-    else if (event.kind === 'delivers') this.updatePosition(atMs, column, { logged, applied: event.zxid });
+      this.advance(atMs, server, { logged: event.txn.zxid, applied });
+    else if (event.kind === 'delivers') this.advance(atMs, server, { logged, applied: event.zxid });
     else if (event.kind === 'leads' || event.kind === 'follows') {
-      this.write(atMs, column, `${event.kind} in epoch ${event.epoch}, at ${formatEpochCounter(event.last)}`);
-      this.positions.set(column, { logged: event.last, applied: event.last });
-    } else
-      this.write(
-        atMs,
-        column,
-        `${event.kind}: ${formatEpochCounter(event.kind === 'truncates' ? event.to : event.last)}`,
-      );
+      this.write(atMs, server, `${event.kind} in epoch ${event.epoch}, at ${formatEpochCounter(event.last)}`);
+      this.positions.set(server, { logged: event.last, applied: event.last });
+    } else this.write(atMs, server, event.kind, formatEpochCounter(event.kind === 'truncates' ? event.to : event.last));
   }
 
-  /** @param text entries of the form `label: target` with the same time and label are merged into one cell */
-  write(atMs: number, column: string, text: string): void {
-    if (!this.columns.includes(column)) return;
-    const [label, target] = text.split(': ');
-    const before = this.row?.atMs === atMs ? this.row.cells.get(column) : undefined;
-    const isContinuation = target !== undefined && before?.startsWith(`${label}: `) === true;
-    if (this.row?.atMs !== atMs || (before !== undefined && !isContinuation)) this.endRow();
-    this.row ??= { atMs, cells: new Map() };
-    if (!isContinuation) this.row.cells.set(column, text);
-    else if (!before.includes(target)) this.row.cells.set(column, `${before}, ${target}`);
+  /** @param target joins the targets of the server's last entry, if that has the same time and label */
+  write(atMs: number, server: string, label: string, target: string | null = null): void {
+    this.flushPositions();
+    const index = this.entries.findLastIndex(({ from }) => from === server);
+    const last = this.entries[index];
+    if (target === null || last?.atMs !== atMs || !last.text.startsWith(`${label}: `))
+      this.entries.push(eventEntry(atMs, server, target === null ? label : `${label}: ${target}`));
+    else if (!last.text.includes(target)) this.entries[index] = { ...last, text: `${last.text}, ${target}` };
   }
 
-  private updatePosition(atMs: number, column: string, position: Position): void {
-    // Positions are printed above the pending row, so that row must not be from an earlier time.
-    if (this.row?.atMs !== atMs) this.endRow();
-    this.positions.set(column, position);
-    this.advanced.add(column);
+  private advance(atMs: number, server: string, position: Position): void {
+    this.positions.set(server, position);
+    const text = `logged ${formatEpochCounter(position.logged)}, applied ${formatEpochCounter(position.applied)}`;
+    this.advances.set(server, eventEntry(atMs, server, text));
   }
 
-  private endRow(): void {
-    const { row } = this;
-    if (row === null) return;
-    this.flushPositions(row.atMs);
-    this.lines.push(this.formatRow(row.atMs.toFixed(0), (column) => row.cells.get(column) ?? ''));
-    this.row = null;
+  private flushPositions(): void {
+    this.entries.push(...[...this.advances.values()].sort((one, other) => one.atMs - other.atMs));
+    this.advances.clear();
   }
+}
 
-  private flushPositions(atMs: number | null): void {
-    if (this.advanced.size === 0) return;
-    this.lines.push(
-      this.formatRow(atMs?.toFixed(0) ?? 'end', (column) => {
-        const position = this.advanced.has(column) && this.positions.get(column);
-        return position
-          ? `logged ${formatEpochCounter(position.logged)}, applied ${formatEpochCounter(position.applied)}`
-          : '';
-      }),
-    );
-    this.advanced.clear();
-  }
-
-  private formatRow(time: string, cell: (column: string) => string): string {
-    const cells = this.columns.map((column) => `${cell(column)} `.padEnd(COLUMN_WIDTH));
-    return `${`${time.padStart(TIME_WIDTH)}  ${cells.join('')}`.trimEnd()}\n`;
-  }
+function eventEntry(atMs: number, from: string, text: string): DiagramEntry {
+  return { atMs, kind: 'event', from, to: '', text, isLost: false };
 }
 
 const formatEpochCounter = (zxid: Zxid): string => `${epochOf(zxid)}.${zxid & 0xffff_ffffn}`;

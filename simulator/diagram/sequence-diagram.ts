@@ -10,12 +10,30 @@
  *     ── bob reads /alice ──
  */
 
-import { formatPrint } from '../checks/step-log.js';
-import type { DiagramEntry } from '../grading/result.js';
-import { type Theme, truncate, wrap } from './theme.js';
+import { truncate, wrap } from '#simulator/diagram/fit-text.js';
+
+/** One entry of a sequence diagram. */
+export interface DiagramEntry {
+  readonly atMs: number;
+  readonly kind: 'packet' | 'event' | 'note' | 'print';
+  /** The machine; empty for a note from the check, and for a print in a call that the check made directly. */
+  readonly from: string;
+  /** Empty for an event that is local to one machine. */
+  readonly to: string;
+  readonly text: string;
+  /** Whether a packet never arrived. */
+  readonly isLost: boolean;
+}
+
+/** The width, symbols and colors to draw with. */
+export interface DiagramTheme extends Record<'bold' | 'dim' | 'warn' | 'name', (text: string) => string> {
+  readonly terminal: { readonly width: number };
+  readonly symbols: Readonly<Record<'lane' | 'line' | 'right' | 'left' | 'lost' | 'event', string>>;
+}
 
 const TIME_WIDTH = 10;
 const FIRST_LANE_COLUMN = TIME_WIDTH + 5;
+const RIGHT_MARGIN = 6;
 /** Wider lanes would only make the arrows longer. */
 const MAX_LANE_WIDTH = 46;
 
@@ -25,14 +43,14 @@ const MAX_LANE_WIDTH = 46;
  */
 export function formatSequenceDiagram(
   entries: readonly DiagramEntry[],
-  theme: Theme,
+  theme: DiagramTheme,
   indexes: readonly number[] = [...entries.keys()],
   margin: (label: string) => string = () => '',
 ): string[] {
   const lanes = lanesOf(indexes.map((entryIndex) => entries[entryIndex] as DiagramEntry));
   if (lanes.length === 0 && !entries.some(({ kind }) => kind === 'print')) return [];
   const { width } = theme.terminal;
-  const availableWidth = width - FIRST_LANE_COLUMN - 6;
+  const availableWidth = width - FIRST_LANE_COLUMN - RIGHT_MARGIN;
   const laneWidth =
     lanes.length <= 1 ? availableWidth : Math.min(MAX_LANE_WIDTH, Math.floor(availableWidth / (lanes.length - 1)));
   const columns = lanes.map((_, index) => FIRST_LANE_COLUMN + index * laneWidth);
@@ -47,6 +65,16 @@ export function formatSequenceDiagram(
     ];
   });
   return [margin('step') + renderer.heading(), ...lines];
+}
+
+/** `zk5 prints: …` */
+export const formatPrint = (machine: string, text: string): string => `${machine} prints: ${text}`.trimStart();
+
+/** A theme without colors, in which the lanes are this far apart. */
+export function plainTheme(laneCount: number, laneWidth: number): DiagramTheme {
+  const width = FIRST_LANE_COLUMN + Math.max(1, laneCount - 1) * laneWidth + RIGHT_MARGIN;
+  const symbols = { lane: '|', line: '-', right: '>', left: '<', lost: 'x', event: '*' };
+  return { terminal: { width }, symbols, bold: String, dim: String, warn: String, name: String };
 }
 
 /** Orders the lanes. The machine with the most peers goes between the others, and ensemble members are sorted by ID. */
@@ -85,9 +113,9 @@ const partnerCount = (partners: ReadonlyMap<string, ReadonlySet<string>>, name: 
 class DiagramRenderer {
   private readonly lanes: readonly string[];
   private readonly columns: readonly number[];
-  private readonly theme: Theme;
+  private readonly theme: DiagramTheme;
 
-  constructor(lanes: readonly string[], columns: readonly number[], theme: Theme) {
+  constructor(lanes: readonly string[], columns: readonly number[], theme: DiagramTheme) {
     this.lanes = lanes;
     this.columns = columns;
     this.theme = theme;
