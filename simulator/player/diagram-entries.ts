@@ -3,33 +3,25 @@
 import { formatVoteState } from '#15-fast-leader-election/reporting/vote-format.js';
 import type { ElectionEntry } from '#simulator/cluster/election/election-transcript.js';
 import type { ProtocolEntry } from '#simulator/cluster/protocols/simulated-nodes.js';
+import type { Transmission } from '#simulator/cluster/server/in-flight-messages.js';
+import type { LocalEntry } from '#simulator/cluster/server/transcript.js';
 import type { EnsembleEntry } from '#simulator/player/ensemble-run.js';
 import type { RunEntry } from '#simulator/player/scenario-run.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
 
 export type DiagramEntry = DiagramMessage | DiagramNote;
 
-export interface DiagramMessage {
+export interface DiagramMessage extends Transmission {
   readonly kind: 'message';
-  readonly atMs: number;
-  /** Null if the message has not arrived by the end of the run. */
-  readonly arrivedMs: number | null;
-  readonly from: string;
-  readonly to: string;
   readonly tone: 'request' | 'reply' | 'failure' | 'event' | 'connect';
-  readonly text: string;
   /** Used when space is tight. */
   readonly shortText: string;
 }
 
-export interface DiagramNote {
-  readonly kind: 'note';
-  readonly atMs: number;
-  readonly machine: string;
+export interface DiagramNote extends LocalEntry<'note'> {
   readonly tone: 'crash' | 'machine' | 'disk' | 'program' | 'log' | 'print' | 'check';
   /** Set if the machine goes down or comes up. */
   readonly power: 'off' | 'on' | null;
-  readonly text: string;
 }
 
 // ------------------------------------------------------------------------------- standalone server

@@ -7,7 +7,7 @@ import { QUORUM_PORT, type SimulatedEnsemble } from '#simulator/cluster/ensemble
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
 /** Resolves after the next event at which the condition holds, and before the event that follows it. */
-export function untilEvent(zoo: SimulatedEnsemble, condition: (event: SimulationEvent) => boolean): Promise<void> {
+function untilEvent(zoo: SimulatedEnsemble, condition: (event: SimulationEvent) => boolean): Promise<void> {
   return new Promise((resolve) => {
     const stopListening = zoo.simulation.onEvent((event) => {
       if (!condition(event)) return;

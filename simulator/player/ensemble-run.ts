@@ -13,7 +13,14 @@ import {
   type SimulatedMember,
   type ZooKeeper,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { isPing, type PacketEntry, Transcript, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
+import {
+  isPing,
+  type LocalEntry,
+  type PacketEntry,
+  sourceOf,
+  Transcript,
+  type TranscriptEntry,
+} from '#simulator/cluster/server/transcript.js';
 import type { ServerAction } from '#simulator/player/election-run.js';
 import type { EnsembleScenario, EnsembleScenarioContext } from '#simulator/player/ensemble-scenario.js';
 import { applyLinkAction, isLinkAction, LINK_TIMEOUT_MS } from '#simulator/player/links.js';
@@ -42,12 +49,7 @@ export type EnsembleAction =
 export type EnsembleEntry = TranscriptEntry | QuorumEntry | NoteEntry | RoleEntry;
 
 /** A server has changed its role, or started serving in it. */
-export interface RoleEntry {
-  readonly kind: 'role';
-  readonly atMs: number;
-  readonly machine: string;
-  readonly text: string;
-}
+export type RoleEntry = LocalEntry<'role'>;
 
 /** The state of the run at one step. */
 export interface EnsembleFrame extends ScriptedFrame {
@@ -169,7 +171,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
   /** The run as text. The same seed and actions give the same text. */
   text(): string {
     return this.entries
-      .map((entry) => `${entry.atMs.toFixed(3)} ${formatSource(entry)} ${abbreviateProtectedNames(entry.text)}\n`)
+      .map((entry) => `${entry.atMs.toFixed(3)} ${sourceOf(entry)} ${abbreviateProtectedNames(entry.text)}\n`)
       .join('');
   }
 
@@ -203,7 +205,7 @@ export class EnsembleRun extends ScriptedRun<EnsembleEntry, EnsembleFrame, Ensem
   /** A student's code can break the servers, and their error explains more than a client's timeout does. */
   private get serverError(): Error | null {
     const logged = this.clientTranscript.entries.find(isLoggedBug);
-    return this.zoo.failure ?? (logged ? new Error(`${formatSource(logged)}: ${logged.text}`) : null);
+    return this.zoo.failure ?? (logged ? new Error(`${sourceOf(logged)}: ${logged.text}`) : null);
   }
 
   private rebase<Entry extends EnsembleEntry | ElectionMessageEntry>(entry: Entry): Entry {
@@ -370,7 +372,3 @@ function isHidden(entry: TranscriptEntry): boolean {
 }
 
 const isVisiblePacket = (entry: TranscriptEntry): entry is PacketEntry => entry.kind === 'packet' && !isPing(entry);
-
-function formatSource(entry: EnsembleEntry): string {
-  return 'arrivedMs' in entry ? `${entry.from} -> ${entry.to}` : entry.machine;
-}

@@ -1,6 +1,7 @@
 /** Runs a scenario of a small protocol (2PC, 3PC, Paxos or Raft) step by step, until it finishes or is blocked. */
 
 import type { ProtocolEntry, SimulatedNodes } from '#simulator/cluster/protocols/simulated-nodes.js';
+import { sourceOf } from '#simulator/cluster/server/transcript.js';
 import { applyLinkAction, isLinkAction, type LinkAction } from '#simulator/player/links.js';
 import { type BaseFrame, type RunOptions, SteppedRun } from '#simulator/player/stepped-run.js';
 
@@ -82,10 +83,7 @@ export class ProtocolRun extends SteppedRun<ProtocolEntry, ProtocolFrame, Protoc
   /** The run as text. The same seed and actions give the same text. */
   text(): string {
     return this.entries
-      .map((entry) => {
-        const source = entry.kind === 'protocolMessage' ? `${entry.from} -> ${entry.to}` : entry.machine;
-        return `${entry.atMs.toFixed(3).padStart(10)} ms  ${source.padEnd(16)}  ${entry.text}\n`;
-      })
+      .map((entry) => `${entry.atMs.toFixed(3).padStart(10)} ms  ${sourceOf(entry).padEnd(16)}  ${entry.text}\n`)
       .join('');
   }
 

@@ -4,7 +4,7 @@ import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import type { FileView } from '#simulator/cluster/server/data-views.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
-import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
+import { isPing, type LocalEntry, sourceOf, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import { ChunkRecorder, type RecordedChunk } from '#simulator/player/chunk-recorder.js';
 import type { NarratedStep, Scenario, ScenarioContext } from '#simulator/player/scenario.js';
 import { type ScriptedFrame, ScriptedRun } from '#simulator/player/scripted-run.js';
@@ -18,11 +18,7 @@ import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 /** Packets, faults, disk operations, and narration. */
 export type RunEntry = TranscriptEntry | NoteEntry;
 
-export interface NoteEntry {
-  readonly kind: 'disk' | 'program';
-  readonly atMs: number;
-  readonly machine: string;
-  readonly text: string;
+export interface NoteEntry extends LocalEntry<'disk' | 'program'> {
   readonly step?: NarratedStep | undefined;
 }
 
@@ -93,7 +89,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
 
   /** The run as text. The same seed and actions give the same text. */
   text(): string {
-    return this.entries.map((entry) => `${entry.atMs.toFixed(3)} ${formatSource(entry)} ${entry.text}\n`).join('');
+    return this.entries.map((entry) => `${entry.atMs.toFixed(3)} ${sourceOf(entry)} ${entry.text}\n`).join('');
   }
 
   protected captureFrame(): Frame {
@@ -199,7 +195,3 @@ function formatDiskEvent(event: SimulationEvent & { kind: 'write' | 'sync' }, na
 
 /** Larger than any transaction in a scenario. */
 const PREALLOCATION_THRESHOLD_BYTES = 32_768;
-
-function formatSource(entry: RunEntry): string {
-  return entry.kind === 'packet' ? `${entry.from} -> ${entry.to}` : entry.machine;
-}

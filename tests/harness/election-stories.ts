@@ -10,7 +10,7 @@ import {
 import { electionScenarios } from '#simulator/player/election-scenarios.js';
 import { tellElection } from '#simulator/player/story/election/narrator.js';
 import type { StoryStep } from '#simulator/player/story/story.js';
-import { type Claim, pick, type Subject } from '#tests/harness/story-checks.js';
+import type { Claim, Subject } from '#tests/harness/story-checks.js';
 
 const withWrongCode = new WeakSet<ElectionRun>();
 
@@ -31,10 +31,10 @@ export function electionSubject(
     },
     randomAction(random, run, frame) {
       const { servers, blockedLinks } = run.frameAt(frame);
-      const { id: server, state } = pick(random, servers);
+      const { id: server, state } = random.pick(servers);
       if (state === 'down') return { kind: 'start', server };
       if (blockedLinks.length > 0 && random.withProbability(0.4)) return { kind: 'heal all' };
-      return pick<ElectionAction>(random, [
+      return random.pick<ElectionAction>([
         { kind: 'kill', server },
         { kind: 'kill', server },
         { kind: 'isolate', server },

@@ -9,7 +9,7 @@ import { type EnsembleStory, ensembleNarrator } from '#simulator/player/story/en
 import type { StoryStep } from '#simulator/player/story/story.js';
 import { tellStory } from '#simulator/player/story/tell-story.js';
 import type { LogCell } from '#simulator/player/views/log-view.js';
-import { type Claim, pick, type Subject } from '#tests/harness/story-checks.js';
+import type { Claim, Subject } from '#tests/harness/story-checks.js';
 
 export function ensembleSubject(name: string, scenario: EnsembleStory): Subject<EnsembleRun, EnsembleAction> {
   return {
@@ -21,21 +21,21 @@ export function ensembleSubject(name: string, scenario: EnsembleStory): Subject<
     },
     randomAction(random, run, frame) {
       const { servers, blockedLinks } = run.frameAt(frame);
-      const { id: server, state } = pick(random, servers);
-      const client = pick(random, Object.keys(scenario.clients));
+      const { id: server, state } = random.pick(servers);
+      const client = random.pick(Object.keys(scenario.clients));
       if (state === 'down') return { kind: 'start', server };
       if (blockedLinks.length > 0 && random.withProbability(0.4)) return { kind: 'heal all' };
-      const other = pick(random, [
+      const other = random.pick([
         client,
         ...servers.map(({ id }) => `zoo${id}`).filter((name) => name !== `zoo${server}`),
       ]);
-      return pick<EnsembleAction>(random, [
+      return random.pick<EnsembleAction>([
         { kind: 'kill', server },
         { kind: 'power off', server },
         { kind: 'isolate', server },
         { kind: 'freeze', server, forMs: 5000 },
         { kind: 'cut link', from: other, to: `zoo${server}` },
-        { kind: 'operation', client, line: pick(random, [`set /payout batch=${100 + frame}`, 'get -w /payout']) },
+        { kind: 'operation', client, line: random.pick([`set /payout batch=${100 + frame}`, 'get -w /payout']) },
       ]);
     },
   };

@@ -7,7 +7,7 @@ import {
 } from '#simulator/player/protocol-run.js';
 import { protocolScenarios } from '#simulator/player/protocol-scenarios.js';
 import { tellProtocol } from '#simulator/player/story/protocol/narrator.js';
-import { type Claim, pick, type Subject } from '#tests/harness/story-checks.js';
+import type { Claim, Subject } from '#tests/harness/story-checks.js';
 
 export function protocolSubject(name: string): Subject<ProtocolRun, ProtocolAction> {
   const scenario = protocolScenarios[name];
@@ -21,14 +21,11 @@ export function protocolSubject(name: string): Subject<ProtocolRun, ProtocolActi
     },
     randomAction(random, run, frame) {
       const { nodes, blockedLinks } = run.frameAt(frame);
-      const { name, isRunning } = pick(random, nodes);
+      const { name, isRunning } = random.pick(nodes);
       if (!isRunning) return { kind: 'start', name };
       if (blockedLinks.length > 0 && random.withProbability(0.4)) return { kind: 'heal all' };
-      const other = pick(
-        random,
-        nodes.filter((node) => node.name !== name),
-      );
-      return pick<ProtocolAction>(random, [
+      const other = random.pick(nodes.filter((node) => node.name !== name));
+      return random.pick<ProtocolAction>([
         { kind: 'kill', name },
         { kind: 'isolate', name },
         { kind: 'cut link', from: name, to: other.name },

@@ -5,7 +5,7 @@ import type { Action } from '#simulator/player/server-actions.js';
 import { type ServerStory, standaloneNarrator } from '#simulator/player/story/standalone/narrator.js';
 import type { StoryStep } from '#simulator/player/story/story.js';
 import { tellStory } from '#simulator/player/story/tell-story.js';
-import { type Claim, pick, type Subject } from '#tests/harness/story-checks.js';
+import type { Claim, Subject } from '#tests/harness/story-checks.js';
 
 const LINES = [
   'create -e /payout/leader me',
@@ -29,16 +29,16 @@ export function standaloneSubject(name: string, scenario: ServerStory): Subject<
     },
     randomAction(random, run, frame) {
       const { stopped, blockedLinks } = run.frameAt(frame);
-      const client = pick(random, scenario.clients);
+      const client = random.pick(scenario.clients);
       if (stopped.includes('server') && random.withProbability(0.7)) return { kind: 'restart' };
       if (stopped.includes(client) && random.withProbability(0.5)) return { kind: 'start-client', client };
       if (blockedLinks.flat().includes(client) && random.withProbability(0.5)) return { kind: 'heal', client };
-      return pick<Action>(random, [
-        { kind: pick(random, ['kill', 'crash', 'restart'] as const) },
-        { kind: pick(random, ['partition', 'crash-client'] as const), client },
+      return random.pick<Action>([
+        { kind: random.pick(['kill', 'crash', 'restart'] as const) },
+        { kind: random.pick(['partition', 'crash-client'] as const), client },
         { kind: 'break', client, redraws: 0 },
-        { kind: 'operation', client, line: pick(random, LINES) },
-        { kind: 'operation', client, line: pick(random, LINES) },
+        { kind: 'operation', client, line: random.pick(LINES) },
+        { kind: 'operation', client, line: random.pick(LINES) },
         { kind: 'wait', durationMs: 10_000 },
       ]);
     },

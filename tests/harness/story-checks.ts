@@ -24,8 +24,6 @@ export type Claim<Run> = readonly [
   holds: (groups: readonly string[], step: StoryStep, run: Run) => boolean,
 ];
 
-export const pick = <T>(random: SeededRandom, items: readonly T[]): T => items[random.integer(items.length)] as T;
-
 /** Checks the captions of many runs, and remembers which claims they have made. */
 export class StoryChecker<Run> {
   private readonly claims: readonly Claim<Run>[];
@@ -57,17 +55,28 @@ export class StoryChecker<Run> {
     return story;
   }
 
+  /** The default story ends on its point, and that many variations of it stay true. */
+  async checkScenario<Action>(
+    subject: Subject<Run, Action>,
+    seed: number,
+    point: string,
+    count: number,
+  ): Promise<void> {
+    expect((await this.checkDefault(subject, seed)).steps.at(-1)?.what).toContain(point);
+    await this.checkVariations(subject, count);
+  }
+
   /** Each variation has a random seed and options, and is told again after each of up to three actions of a reader. */
   async checkVariations<Action>(subject: Subject<Run, Action>, count: number): Promise<void> {
     for (let index = 0; index < count * (isExhaustive ? 10 : 1); index++) {
       const random = new SeededRandom(`${subject.name} ${index}`);
-      const choices = Object.entries(subject.choices ?? {}).map(([name, values]) => [name, pick(random, values)]);
+      const choices = Object.entries(subject.choices ?? {}).map(([name, values]) => [name, random.pick(values)]);
       let options: RunOptions<Action> = { seed: random.integer(1000), choices: Object.fromEntries(choices) };
       let { run, story } = await this.check(subject, options);
       for (let remaining = 1 + random.integer(3), last = -1; remaining > 0; remaining--) {
         const later = story.steps.filter(({ frame }) => frame > last);
         if (later.length === 0) break;
-        last = pick(random, later).frame;
+        last = random.pick(later).frame;
         const action = subject.randomAction(random, run, last);
         options = { ...options, actions: [...(options.actions ?? []), { afterFrame: last, action }] };
         ({ run, story } = await this.check(subject, options));

@@ -42,8 +42,6 @@ export interface FailedRun {
 
 export interface ElectionRunResult {
   readonly zoo: SimulatedElection;
-  /** The time from healing all faults to agreement. */
-  readonly decisionMs: number;
   readonly failure: FailedRun | null;
 }
 
@@ -70,11 +68,11 @@ export async function runElectionPlan(
     invariant('election-terminates', zoo.isSettled(plan.permanentlyDown));
     zoo.checker.details = `server ${zoo.leader?.id} leads`;
     if (isFaultFree(plan)) invariant('best-candidate-wins-without-faults', bestCandidateLeads(plan, zoo));
-    return { zoo, decisionMs, failure: null };
+    return { zoo, failure: null };
   } catch (error) {
     const name = violatedInvariant(error);
     if (name === null) throw error;
-    return { zoo, decisionMs: Number.NaN, failure: { plan, zoo, invariant: name, details: zoo.checker.details } };
+    return { zoo, failure: { plan, zoo, invariant: name, details: zoo.checker.details } };
   }
 }
 

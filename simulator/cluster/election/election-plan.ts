@@ -57,25 +57,24 @@ const MAX_FAULT_MS = 15_000;
 
 export function createElectionPlan(seed: number, options: PlanOptions = {}): ElectionPlan {
   const random = new SeededRandom(seed).fork('plan');
-  const pick = <T>(from: readonly T[]): T => from[random.integer(from.length)] as T;
-  const voters = options.voters ?? pick([3, 3, 5, 5, 7]);
-  const observers = options.observers ?? pick([0, 0, 1, 2]);
+  const voters = options.voters ?? random.pick([3, 3, 5, 5, 7]);
+  const observers = options.observers ?? random.pick([0, 0, 1, 2]);
   const ids = Array.from({ length: voters + observers }, (_, index) => index + 1);
   // Draw from only a few distinct logs, so that ties are common.
   const servers = ids.map((id, index) => ({
     id,
     role: index < voters ? ('participant' as const) : ('observer' as const),
-    epoch: pick([1, 1, 1, 2]),
-    transactions: pick([0, 5, 5, 9]),
-    startMs: pick([0, 0, random.integer(300), random.integer(20_000)]),
-    pastRounds: pick([0, 0, 0, 1, 5]),
+    epoch: random.pick([1, 1, 1, 2]),
+    transactions: random.pick([0, 5, 5, 9]),
+    startMs: random.pick([0, 0, random.integer(300), random.integer(20_000)]),
+    pastRounds: random.pick([0, 0, 0, 1, 5]),
   }));
   const faultCount = options.faults ?? random.integer(8);
   const faults = Array.from({ length: faultCount }, () => randomFault(random, ids)).sort((a, b) => a.atMs - b.atMs);
   const permanentlyDown = random.withProbability(1 / 3)
     ? shuffled(ids.slice(0, voters), random).slice(0, (voters - 1) >> 1)
     : [];
-  return { seed, servers, network: pick(['ideal', 'normal', 'normal', 'faulty']), faults, permanentlyDown };
+  return { seed, servers, network: random.pick(['ideal', 'normal', 'normal', 'faulty']), faults, permanentlyDown };
 }
 
 /**
@@ -149,7 +148,7 @@ export function randomFault(
   kinds: readonly PlannedFault['kind'][] = FAULT_KINDS,
 ): PlannedFault {
   const timing = { atMs: random.integer(FAULTS_UNTIL_MS), forMs: random.integer(random.integer(MAX_FAULT_MS) + 1) };
-  const kind = kinds[random.integer(kinds.length)] as PlannedFault['kind'];
+  const kind = random.pick(kinds);
   const [server, other, ...rest] = shuffled(ids, random) as [number, number, ...number[]];
   switch (kind) {
     case 'crash':

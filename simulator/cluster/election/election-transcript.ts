@@ -14,35 +14,27 @@ import type { Vote } from '#14-leader-election/vote.js';
 import { decodeInitialMessage, InitialMessageError } from '#15-fast-leader-election/connections/initial-message.js';
 import { decodeNotification, NotificationError } from '#15-fast-leader-election/notification.js';
 import { formatVote } from '#15-fast-leader-election/reporting/vote-format.js';
-import { InFlightMessages } from '#simulator/cluster/server/in-flight-messages.js';
-import { type MachineEntry, toMachineEntry } from '#simulator/cluster/server/transcript.js';
+import { InFlightMessages, type Transmission } from '#simulator/cluster/server/in-flight-messages.js';
+import {
+  formatEntries,
+  type LocalEntry,
+  type MachineEntry,
+  toMachineEntry,
+} from '#simulator/cluster/server/transcript.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
 export type ElectionEntry = ElectionMessageEntry | ServerEntry | MachineEntry;
 
-/** A message, timestamped when its last byte was sent. */
-export interface ElectionMessageEntry {
+export interface ElectionMessageEntry extends Transmission {
   readonly kind: 'message';
-  readonly atMs: number;
-  /** When its last byte arrived; null while it is in flight, or if it was lost. */
-  readonly arrivedMs: number | null;
-  /** Machine names. */
-  readonly from: string;
-  readonly to: string;
   readonly connection: number;
   /** Null for the initial message and for a malformed notification. */
   readonly vote: Vote | null;
-  readonly text: string;
 }
 
 /** A server's state change. */
-export interface ServerEntry {
-  readonly kind: 'server';
-  readonly atMs: number;
-  readonly machine: string;
-  readonly text: string;
-}
+export type ServerEntry = LocalEntry<'server'>;
 
 export interface ElectionTranscriptOptions {
   /** Connections to this port are decoded. */
@@ -76,14 +68,7 @@ export class ElectionTranscript {
 
   /** Formats the given entries, by default all, one per line. */
   text(entries: readonly ElectionEntry[] = this.entries): string {
-    const rows = entries.map(
-      (entry) => [`${entry.atMs.toFixed(3)} ms`, formatSource(entry), formatEntry(entry)] as const,
-    );
-    const timeWidth = Math.max(0, ...rows.map(([time]) => time.length));
-    const sourceWidth = Math.max(0, ...rows.map(([, source]) => source.length));
-    return rows
-      .map(([time, source, line]) => `${time.padStart(timeWidth)}  ${source.padEnd(sourceWidth)}  ${line}\n`)
-      .join('');
+    return formatEntries(entries);
   }
 
   private onEvent(event: SimulationEvent): void {
@@ -92,12 +77,12 @@ export class ElectionTranscript {
         this.decoders.set(event.connection, new ConnectionDecoder(event.from, event.to));
       }
     } else if (event.kind === 'send') {
-      for (const entry of this.decoders.get(event.connection)?.sent(event) ?? []) {
+      for (const entry of this.decoders.get(event.connection)?.streamOf(event).sent(event) ?? []) {
         this.add(entry);
         this.options.onSent?.(entry);
       }
     } else if (event.kind === 'data') {
-      for (const entry of this.decoders.get(event.connection)?.arrived(event) ?? []) {
+      for (const entry of this.decoders.get(event.connection)?.streamOf(event).arrived(event) ?? []) {
         this.options.onArrived?.(entry);
       }
     } else if (event.kind !== 'log' || this.options.withLogs) {
@@ -125,15 +110,7 @@ class ConnectionDecoder {
     this.toInitiator = new StreamDecoder(to, from, false);
   }
 
-  sent(event: TransferEvent): ElectionMessageEntry[] {
-    return this.streamOf(event).sent(event);
-  }
-
-  arrived(event: TransferEvent): ElectionMessageEntry[] {
-    return this.streamOf(event).arrived(event);
-  }
-
-  private streamOf({ from }: TransferEvent): StreamDecoder {
+  streamOf({ from }: TransferEvent): StreamDecoder {
     return from === this.initiator ? this.fromInitiator : this.toInitiator;
   }
 }
@@ -211,13 +188,4 @@ function readVote(message: Buffer): { readonly vote: Vote | null; readonly text:
     if (!(error instanceof NotificationError)) throw error;
     return { vote: null, text: `malformed notification: ${error.message}` };
   }
-}
-
-function formatSource(entry: ElectionEntry): string {
-  if (entry.kind === 'message') return `${entry.from} -> ${entry.to}`;
-  return entry.kind === 'server' || entry.to === null ? entry.machine : `${entry.machine} -> ${entry.to}`;
-}
-
-function formatEntry(entry: ElectionEntry): string {
-  return entry.kind === 'message' && entry.arrivedMs === null ? `${entry.text}  (not delivered)` : entry.text;
 }

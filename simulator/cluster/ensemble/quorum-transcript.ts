@@ -15,25 +15,16 @@ import { decodeTransaction, type TxnBody } from '#06-network-protocol/txn.js';
 import { SNAPSHOT_SIGNATURE } from '#16-leader-follower-sync/snapshot-stream.js';
 import { decodePacket } from '#29-zab/channel/packet-codec.js';
 import { PacketType, packetName } from '#29-zab/quorum-packets.js';
-import { InFlightMessages } from '#simulator/cluster/server/in-flight-messages.js';
+import { InFlightMessages, type Transmission } from '#simulator/cluster/server/in-flight-messages.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 
-/** A packet, timestamped when its last byte was sent. */
-export interface QuorumEntry {
+export interface QuorumEntry extends Transmission {
   readonly kind: 'quorum';
-  readonly atMs: number;
-  /** When its last byte arrived; null while it is in flight, or if it was lost. */
-  readonly arrivedMs: number | null;
-  /** Machine names. */
-  readonly from: string;
-  readonly to: string;
   readonly type: number;
   readonly zxid: bigint;
   /** Names the transaction that it carries, if any: `batch=8`. */
   readonly label: string | null;
-  /** `ACK 0x100000003` */
-  readonly text: string;
 }
 
 type TrafficEvent = SimulationEvent & { readonly kind: 'send' | 'data' };

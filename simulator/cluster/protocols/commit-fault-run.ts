@@ -36,7 +36,7 @@ export class CommitFaultRun {
     this.random = this.cluster.nodes.simulation.random;
     this.onFault = onFault;
     for (const transaction of this.payouts) {
-      if (this.random.withProbability(0.2)) this.noVotes.add(`${this.pick(PARTICIPANTS)} ${transaction}`);
+      if (this.random.withProbability(0.2)) this.noVotes.add(`${this.random.pick(PARTICIPANTS)} ${transaction}`);
     }
   }
 
@@ -62,7 +62,7 @@ export class CommitFaultRun {
   private async injectFault(): Promise<void> {
     const { nodes } = this.cluster;
     await nodes.simulation.runFor(this.random.integer(80));
-    const name = this.pick(nodes.names);
+    const name = this.random.pick(nodes.names);
     const roll = this.random.integer(5);
     if (roll <= 1 && nodes.isRunning(name)) {
       this.onFault(`${name} loses power`);
@@ -114,9 +114,5 @@ export class CommitFaultRun {
         };
       }
     }
-  }
-
-  private pick<T>(items: readonly T[]): T {
-    return items[this.random.integer(items.length)] as T;
   }
 }

@@ -36,7 +36,7 @@ export class PaxosFaultRun {
     const { nodes, servers } = this.cluster;
     await nodes.start();
     for (let round = 0; round < ROUNDS; round++) {
-      await this.randomAction(servers[this.random.integer(servers.length)] as string);
+      await this.randomAction(this.random.pick(servers));
       await nodes.simulation.runFor(this.random.integer(MAX_PAUSE_MS));
       for (const value of this.cluster.chosen) this.chosenValues.add(value);
       if (this.hasConflict) return this.formatConflict();

@@ -10,6 +10,8 @@
 import type { NodeDependencies, ProtocolNode } from '#28-two-and-three-phase-commit/protocol-node.js';
 import { Journal } from '#simulator/cluster/protocols/journal.js';
 import { MessageTransport } from '#simulator/cluster/protocols/message-transport.js';
+import type { Transmission } from '#simulator/cluster/server/in-flight-messages.js';
+import type { LocalEntry } from '#simulator/cluster/server/transcript.js';
 import { IDEAL_NETWORK, type NetworkConditions } from '#simulator/world/network/network-conditions.js';
 import { Simulation } from '#simulator/world/simulation.js';
 
@@ -28,24 +30,11 @@ export interface SimulatedNodesOptions<Message> {
   readonly network?: Partial<NetworkConditions>;
 }
 
-export type ProtocolEntry =
-  | {
-      readonly kind: 'protocolMessage';
-      readonly atMs: number;
-      /** Null if the message is still in flight or was lost. */
-      readonly arrivedMs: number | null;
-      readonly from: string;
-      readonly to: string;
-      readonly text: string;
-    }
-  | {
-      readonly kind: 'disk' | 'crash' | 'restart' | 'partition' | 'heal';
-      readonly atMs: number;
-      readonly machine: string;
-      readonly text: string;
-    };
+export type ProtocolEntry = MessageEntry | LocalEntry<'disk' | 'crash' | 'restart' | 'partition' | 'heal'>;
 
-type MessageEntry = Extract<ProtocolEntry, { kind: 'protocolMessage' }>;
+interface MessageEntry extends Transmission {
+  readonly kind: 'protocolMessage';
+}
 
 interface Sequenced<Message> {
   readonly sequence: number;

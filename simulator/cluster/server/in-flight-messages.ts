@@ -1,3 +1,16 @@
+/** A message between two machines, timestamped when its last byte was sent. */
+export interface Transmission {
+  /** Simulated milliseconds since the start. */
+  readonly atMs: number;
+  /** When its last byte arrived; null while it is in flight, or if it was lost. */
+  readonly arrivedMs: number | null;
+  /** Machine names. */
+  readonly from: string;
+  readonly to: string;
+  /** One line. */
+  readonly text: string;
+}
+
 /**
  * Tracks the messages in flight in one direction of a connection. The network splits and merges chunks freely, so a
  * message has arrived once the received byte count reaches its end offset.

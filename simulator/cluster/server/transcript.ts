@@ -11,38 +11,32 @@
  */
 
 import { type Packet, PacketDecoder } from '#06-network-protocol/packet-decoder.js';
-import { InFlightMessages } from '#simulator/cluster/server/in-flight-messages.js';
+import { InFlightMessages, type Transmission } from '#simulator/cluster/server/in-flight-messages.js';
 import type { Simulation } from '#simulator/world/simulation.js';
 import type { NetworkEvent, SimulationEvent } from '#simulator/world/simulation-event.js';
 
 export type TranscriptEntry = PacketEntry | MachineEntry;
 
-/** A packet, timestamped when its last byte was sent. */
-export interface PacketEntry {
+export interface PacketEntry extends Transmission {
   readonly kind: 'packet';
-  /** Simulated milliseconds since the start. */
-  readonly atMs: number;
-  /** When its last byte arrived; null while it is in flight, or if it was lost. */
-  readonly arrivedMs: number | null;
-  /** Machine names. */
-  readonly from: string;
-  readonly to: string;
   /** Numbered from 1. A client gets a new number when it reconnects. */
   readonly connection: number;
   readonly packet: Packet;
+}
+
+/** Something that happened on one machine. */
+export interface LocalEntry<Kind extends string> {
+  readonly kind: Kind;
+  readonly atMs: number;
+  readonly machine: string;
   /** One line. */
   readonly text: string;
 }
 
 /** An event on a machine, or on the link between two. */
-export interface MachineEntry {
-  readonly kind: MachineEntryKind;
-  readonly atMs: number;
-  readonly machine: string;
+export interface MachineEntry extends LocalEntry<MachineEntryKind> {
   /** The other machine, for an event on a link. */
   readonly to: string | null;
-  /** One line. */
-  readonly text: string;
 }
 
 export type MachineEntryKind =
@@ -87,14 +81,7 @@ export class Transcript {
 
   /** Formats the given entries, by default all, one per line. */
   text(entries: readonly TranscriptEntry[] = this.entries): string {
-    const rows = entries.map(
-      (entry) => [`${entry.atMs.toFixed(3)} ms`, formatSource(entry), formatEntry(entry)] as const,
-    );
-    const timeWidth = Math.max(0, ...rows.map(([time]) => time.length));
-    const sourceWidth = Math.max(0, ...rows.map(([, source]) => source.length));
-    return rows
-      .map(([time, source, line]) => `${time.padStart(timeWidth)}  ${source.padEnd(sourceWidth)}  ${line}\n`)
-      .join('');
+    return formatEntries(entries);
   }
 
   private recordSend(event: NetworkEvent & { kind: 'send' } & { readonly atMs: number }): void {
@@ -201,11 +188,22 @@ export function toMachineEntry(event: SimulationEvent): MachineEntry | null {
   }
 }
 
-function formatSource(entry: TranscriptEntry): string {
-  if (entry.kind === 'packet') return `${entry.from} -> ${entry.to}`;
-  return entry.to === null ? entry.machine : `${entry.machine} -> ${entry.to}`;
-}
+type AnyEntry = Transmission | (LocalEntry<string> & { readonly to?: string | null });
 
-function formatEntry(entry: TranscriptEntry): string {
-  return entry.kind === 'packet' && entry.arrivedMs === null ? `${entry.text}  (not delivered)` : entry.text;
+/** `alice -> server` for a message, otherwise the machine. */
+export const sourceOf = (entry: AnyEntry): string =>
+  'arrivedMs' in entry ? `${entry.from} -> ${entry.to}` : entry.machine;
+
+/** One line per entry, in aligned columns. */
+export function formatEntries(entries: readonly AnyEntry[]): string {
+  const rows = entries.map((entry) => {
+    const source = 'machine' in entry && entry.to ? `${entry.machine} -> ${entry.to}` : sourceOf(entry);
+    const isLost = 'arrivedMs' in entry && entry.arrivedMs === null;
+    return [`${entry.atMs.toFixed(3)} ms`, source, isLost ? `${entry.text}  (not delivered)` : entry.text] as const;
+  });
+  const timeWidth = Math.max(0, ...rows.map(([time]) => time.length));
+  const sourceWidth = Math.max(0, ...rows.map(([, source]) => source.length));
+  return rows
+    .map(([time, source, line]) => `${time.padStart(timeWidth)}  ${source.padEnd(sourceWidth)}  ${line}\n`)
+    .join('');
 }

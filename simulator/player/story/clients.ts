@@ -1,6 +1,6 @@
 /** The clients' side of a story, for a standalone server and an ensemble alike: their cards, packets and narration. */
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
-import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
+import { isPing, type PacketEntry } from '#simulator/cluster/server/transcript.js';
 import type { Call } from '#simulator/player/call-recorder.js';
 import { captionEntry } from '#simulator/player/captions/captions.js';
 import type { EnsembleEntry } from '#simulator/player/ensemble-run.js';
@@ -18,7 +18,7 @@ export interface ClientRun extends Recorded<EnsembleEntry, ScriptedFrame> {
 /** The steps that the script reported through `narrate`, each with its machine's latest packets. */
 export function narration(run: ClientRun): Moment[] {
   const notes = entriesOf(run, 'program').filter(({ entry }) => entry.step?.why !== undefined);
-  const packets = entriesOf(run, 'packet').filter(({ entry }) => entry.text !== 'ping' && entry.text !== 'pong');
+  const packets = entriesOf(run, 'packet').filter(({ entry }) => !isPing(entry));
   return notes.map(({ entry, entryIndex, frame }, index) => {
     const { kind = 'narration', why = '', focus = [entry.machine], arrows } = entry.step ?? {};
     const recent = packets.filter(
@@ -175,6 +175,15 @@ export function resultOf(run: ClientRun, call: Call): Moment[] {
     },
   ];
 }
+
+/** The first log line that starts with the prefix, told as a failure. */
+export const firstLoggedFailure = (run: ClientRun, prefix = ''): Moment[] =>
+  entriesOf(run, 'log')
+    .filter(({ entry }) => entry.text.startsWith(prefix))
+    .slice(0, 1)
+    .map(({ entry, entryIndex, frame }) => {
+      return { kind: 'failure', frame, entryIndex, focus: [entry.machine], what: captionEntry(entry), why: '' };
+    });
 
 export const isWrite = ({ method }: Call): boolean => ['create', 'delete', 'setData'].includes(method);
 

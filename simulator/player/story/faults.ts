@@ -2,6 +2,7 @@
 import { byCount, displayName, formatDuration, listNames } from '#simulator/player/captions/phrases.js';
 import type { BaseFrame } from '#simulator/player/stepped-run.js';
 import { entriesOf, isCut, type Moment, type Recorded } from '#simulator/player/story/moment.js';
+import type { Link } from '#simulator/player/story/story.js';
 
 export interface Fault extends Omit<Moment, 'why'> {
   readonly kind: 'crash' | 'kill' | 'restart' | 'freeze' | 'partition' | 'heal';
@@ -19,8 +20,9 @@ type Pair = readonly [string, string];
  * Successive faults of one kind at the same instant are told together.
  * @param links the links that the picture shows
  */
-export function findFaults(run: Recorded<Entry>, links: readonly Pair[]): Fault[] {
-  return [...machineFaults(run), ...linkFaults(run, links)].sort((a, b) => a.frame - b.frame);
+export function findFaults(run: Recorded<Entry>, links: readonly Pick<Link, 'from' | 'to'>[]): Fault[] {
+  const pairs = links.map(({ from, to }): Pair => [from, to]);
+  return [...machineFaults(run), ...linkFaults(run, pairs)].sort((a, b) => a.frame - b.frame);
 }
 
 function machineFaults(run: Recorded<Entry>): Fault[] {

@@ -5,8 +5,10 @@
  * A caption's `what` states only what the run shows at that frame. Its `why` is either derived from the run too, or a
  * rule that holds in every run.
  */
+
+import type { Transmission } from '#simulator/cluster/server/in-flight-messages.js';
 import type { BaseFrame } from '#simulator/player/stepped-run.js';
-import type { Arrow, Caption } from '#simulator/player/story/story.js';
+import type { Arrow, Caption, Link } from '#simulator/player/story/story.js';
 
 export interface Moment extends Caption {
   /** Lets a story select moments: `commit`, `crash`. */
@@ -35,10 +37,11 @@ export interface Located<Entry> {
   readonly frame: number;
 }
 
-interface Message {
-  readonly from: string;
-  readonly to: string;
-  readonly arrivedMs: number | null;
+/** A server in two successive frames. */
+export interface Change<Server> {
+  readonly frame: number;
+  readonly before: Server;
+  readonly after: Server;
 }
 
 export const only = (moments: readonly Moment[], ...kinds: string[]): Moment[] =>
@@ -89,6 +92,21 @@ export function entriesOf<Entry extends { readonly kind: string }, Kind extends 
   });
 }
 
+/** The changes that match, in order. */
+export const findChanges = <Frame extends BaseFrame, Server>(
+  run: Recorded<unknown, Frame>,
+  serversOf: (frame: Frame) => readonly Server[],
+  matches: (before: Server, after: Server) => boolean,
+): Change<Server>[] =>
+  run.frames.flatMap((current, frame) =>
+    serversOf(current)
+      .map((after, index) => ({ frame, before: serversOf(run.frameAt(frame - 1))[index] ?? after, after }))
+      .filter(({ before, after }) => matches(before, after)),
+  );
+
+export const elapsedMs = (run: Recorded<unknown>, from: number, to: number): number =>
+  run.frameAt(to).atMs - run.frameAt(from).atMs;
+
 /** @returns the first frame from `start` on at which the condition holds; null if there is none */
 export function firstFrame<Frame extends BaseFrame>(
   { frames }: Recorded<unknown, Frame>,
@@ -103,10 +121,16 @@ export function firstFrame<Frame extends BaseFrame>(
 export const isCut = ({ blockedLinks }: BaseFrame, a: string, b: string): boolean =>
   blockedLinks.some(([from, to]) => (from === a && to === b) || (from === b && to === a));
 
+export const linkAt = (frame: BaseFrame, from: string, to: string, isConnected: boolean): Link => ({
+  from,
+  to,
+  state: isCut(frame, from, to) ? 'cut' : isConnected ? 'connected' : 'idle',
+});
+
 /** A message counts as lost if it never arrives, or if a partition holds it back. */
 export function arrowOf(
   run: Recorded<unknown>,
-  { entry: { from, to, arrivedMs }, frame }: Located<Message>,
+  { entry: { from, to, arrivedMs }, frame }: Located<Transmission>,
   label: string,
   tone: Arrow['tone'],
 ): Arrow {

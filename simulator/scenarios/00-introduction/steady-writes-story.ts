@@ -3,15 +3,7 @@ import { PacketType } from '#29-zab/quorum-packets.js';
 import type { Call } from '#simulator/player/call-recorder.js';
 import type { EnsembleFrame, EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { exchangeOf, packetArrow } from '#simulator/player/story/clients.js';
-import {
-  cellOf,
-  describeQuorum,
-  holdersOf,
-  isQuorum,
-  leadersAt,
-  listMembers,
-  nameOf,
-} from '#simulator/player/story/ensemble/members.js';
+import { cellOf, clusterAt, holdersOf, listMembers, nameOf } from '#simulator/player/story/ensemble/members.js';
 import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { zxidOf } from '#simulator/player/story/ensemble/requests.js';
 import { ensembleScene } from '#simulator/player/story/ensemble/scene.js';
@@ -71,7 +63,7 @@ function write(run: EnsembleRun, call: Call, index: number): Moment[] {
   const holders = holdersOf(run, run.frameAt(frame), zxid);
   const previous = successes(run)[index - 1];
   const isAfterFault = run.actionFrames.some((action) => action >= (previous?.startFrame ?? 0) && action < frame);
-  const isShort = isAfterFault && holders.length < 3 && isQuorum(run, holders);
+  const isShort = isAfterFault && holders.length < 3 && clusterAt(run).isQuorum(holders);
   return [
     {
       kind: 'write',
@@ -80,7 +72,7 @@ function write(run: EnsembleRun, call: Call, index: number): Moment[] {
       entryIndex: request.entryIndex,
       what: `${CLIENT} writes ${call.data}, and is told "OK".`,
       why: isShort
-        ? `${listMembers(holders)} have it on disk, and ${describeQuorum(run, holders)}.`
+        ? `${listMembers(holders)} have it on disk, and ${clusterAt(run).describeQuorum(holders)}.`
         : (RULES.at((index - 1) % RULES.length) ?? ''),
       arrows: [packetArrow(run, request), ...quorumArrows(run, sent), packetArrow(run, reply)],
     },
@@ -105,7 +97,7 @@ function reconnections(run: EnsembleRun): Moment[] {
 function ending(run: EnsembleRun): Caption {
   const frame = run.frameAt(run.frames.length - 1);
   const log = frame.logs.rows.filter(({ cells }) =>
-    leadersAt(frame).some(({ id }) => cells[id - 1]?.isCommitted === true),
+    clusterAt(run, frame).leaders.some(({ id }) => cells[id - 1]?.isCommitted === true),
   );
   const kept = new Set(log.map(({ zxid }) => run.labelOf(zxid)));
   const writes = successes(run);

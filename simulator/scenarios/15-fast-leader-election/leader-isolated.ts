@@ -3,7 +3,7 @@ import { formatDuration } from '#simulator/player/captions/phrases.js';
 import type { ElectionRun } from '#simulator/player/election-run.js';
 import { createVoters } from '#simulator/player/election-scenario.js';
 import type { ElectionStory } from '#simulator/player/story/election/narrator.js';
-import { leadersAt, workingLeaderAt } from '#simulator/player/story/election/servers.js';
+import { clusterAt, workingLeaderAt } from '#simulator/player/story/election/servers.js';
 
 const PARTITION_MS = 3000;
 
@@ -47,7 +47,7 @@ export const leaderIsolated: ElectionStory = {
 /** The total time with more than one leader; null if there never was. */
 function overlapMsOf({ frames }: ElectionRun): number | null {
   const spans = frames.flatMap((frame, index) =>
-    leadersAt(frame).length > 1 ? [(frames[index + 1] ?? frame).atMs - frame.atMs] : [],
+    clusterAt(frame).leaders.length > 1 ? [(frames[index + 1] ?? frame).atMs - frame.atMs] : [],
   );
   return spans.length === 0 ? null : spans.reduce((sum, span) => sum + span);
 }

@@ -4,7 +4,6 @@ import type { ElectionRun } from '#simulator/player/election-run.js';
 import {
   type Change,
   changesOf,
-  elapsedMs,
   endOfBurst,
   type Group,
   groupChanges,
@@ -13,16 +12,8 @@ import {
   roleEntryOf,
   voteArrows,
 } from '#simulator/player/story/election/changes.js';
-import {
-  choiceOf,
-  describeQuorum,
-  isQuorum,
-  leadersAt,
-  list,
-  reachOf,
-} from '#simulator/player/story/election/servers.js';
-import type { Moment } from '#simulator/player/story/moment.js';
-import { explainStepDown } from '#simulator/player/story/quorum.js';
+import { choiceOf, clusterAt, list } from '#simulator/player/story/election/servers.js';
+import { elapsedMs, type Moment } from '#simulator/player/story/moment.js';
 import type { Caption } from '#simulator/player/story/story.js';
 
 type Kind = 'start' | 'forced' | 'step-down' | 'looking';
@@ -72,8 +63,8 @@ function start(run: ElectionRun, { frame, first, members }: Group): Caption {
     };
   }
   const what = `${list(members)} ${byCount(members, 'starts, and votes', 'start, and each votes')} for itself.`;
-  const reach = reachOf(now, first.after);
-  const leaders = leadersAt(now);
+  const cluster = clusterAt(now);
+  const { leaders } = cluster;
   return leaders.length > 0
     ? {
         what,
@@ -81,7 +72,7 @@ function start(run: ElectionRun, { frame, first, members }: Group): Caption {
       }
     : {
         what,
-        why: `A winner needs the votes of a majority, called a quorum, and ${describeQuorum(now, reach.length)}.`,
+        why: `A winner needs the votes of a majority, called a quorum, and ${cluster.describeQuorum(cluster.reachOf(first.after))}.`,
       };
 }
 
@@ -92,19 +83,18 @@ function forced(_run: ElectionRun, { members, first }: Group): Caption {
   };
 }
 
-function stepDown(run: ElectionRun, { frame, first: { before } }: Group): Caption {
-  const now = run.frameAt(frame);
-  const why = explainStepDown(before.isEstablished, reachOf(now, before).length, now.servers.length);
+function stepDown(run: ElectionRun, { frame, first: { before, after } }: Group): Caption {
+  const why = clusterAt(run.frameAt(frame)).explainStepDown(after, before.isEstablished);
   return { what: `server ${before.id} steps down, and votes for itself.`, why };
 }
 
 function looking(run: ElectionRun, { frame, first, members }: Group): Caption {
-  const now = run.frameAt(frame);
+  const cluster = clusterAt(run.frameAt(frame));
   const leader = `server ${choiceOf(first.before)}`;
   const what = `${list(members)} ${byCount(members, 'gives', 'give')} up on ${leader}, and ${byCount(members, 'votes', 'each votes')} for itself.`;
-  const reach = reachOf(now, first.after).length;
-  if (!isQuorum(now, reach))
-    return { what, why: `No election can succeed here, because ${describeQuorum(now, reach)}.` };
+  const reach = cluster.reachOf(first.after);
+  if (!cluster.isQuorum(reach))
+    return { what, why: `No election can succeed here, because ${cluster.describeQuorum(reach)}.` };
   if (first.before.isEstablished) {
     const why = roleEntryOf(run, first)?.entry.text.endsWith('timed out')
       ? 'The leader has been silent for too long. A follower cannot tell whether it has crashed or is only cut off.'

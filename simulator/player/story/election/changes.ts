@@ -2,15 +2,18 @@
 import type { ElectionMessageEntry } from '#simulator/cluster/election/election-transcript.js';
 import type { ElectionRun, ServerFrame } from '#simulator/player/election-run.js';
 import { choiceOf, machineOf } from '#simulator/player/story/election/servers.js';
-import { arrowOf, entriesOf, type Located, type Moment } from '#simulator/player/story/moment.js';
+import {
+  arrowOf,
+  elapsedMs,
+  entriesOf,
+  findChanges,
+  type Located,
+  type Moment,
+  type Change as ServerChange,
+} from '#simulator/player/story/moment.js';
 import type { Arrow } from '#simulator/player/story/story.js';
 
-/** A server in two successive frames. */
-export interface Change {
-  readonly frame: number;
-  readonly before: ServerFrame;
-  readonly after: ServerFrame;
-}
+export type Change = ServerChange<ServerFrame>;
 
 export interface Group extends Pick<Moment, 'frame' | 'focus'> {
   readonly changes: readonly Change[];
@@ -21,14 +24,7 @@ export interface Group extends Pick<Moment, 'frame' | 'focus'> {
 const TOGETHER_MS = 500;
 
 export const changesOf = (run: ElectionRun, matches: (before: ServerFrame, after: ServerFrame) => boolean): Change[] =>
-  run.frames.flatMap(({ servers }, frame) =>
-    servers
-      .map((after, index): Change => ({ frame, before: run.frameAt(frame - 1).servers[index] ?? after, after }))
-      .filter(({ before, after }) => matches(before, after)),
-  );
-
-export const elapsedMs = (run: ElectionRun, from: number, to: number): number =>
-  run.frameAt(to).atMs - run.frameAt(from).atMs;
+  findChanges(run, ({ servers }) => servers, matches);
 
 /** Whether the server has the same state and vote at this frame. */
 export function isUnchanged(run: ElectionRun, server: ServerFrame, frame: number): boolean {
@@ -37,7 +33,7 @@ export function isUnchanged(run: ElectionRun, server: ServerFrame, frame: number
 }
 
 /** Whether no fault or repair comes after `from`, up to `to`. A step must not skip over one. */
-export function isCalm(run: ElectionRun, from: number, to: number): boolean {
+function isCalm(run: ElectionRun, from: number, to: number): boolean {
   const [first, last] = [run.frameAt(from), run.frameAt(to)];
   return (
     !run.actionFrames.some((frame) => frame >= from && frame < to) &&

@@ -1,5 +1,5 @@
 /** A server's history in words: how many writes it has from each epoch. */
-import { listNames } from '#simulator/player/captions/phrases.js';
+import { countOf, listNames } from '#simulator/player/captions/phrases.js';
 import type { Candidacy, ElectionRun } from '#simulator/player/election-run.js';
 import { choiceOf } from '#simulator/player/story/election/servers.js';
 
@@ -32,11 +32,9 @@ export function historiesAt(run: ElectionRun, index: number): History[] {
 export const writesIn = (history: History | undefined, epoch: number): number =>
   history?.find((part) => part.epoch === epoch)?.writes ?? 0;
 
-export const countWrites = (count: number): string => `${count} ${count === 1 ? 'write' : 'writes'}`;
-
 /** The writes of an epoch after the first `from`, up to `to`: `batch=8 and batch=9`, or `4 writes`. */
 export function describeWrites({ scenario }: ElectionRun, epoch: number, from: number, to: number): string {
-  return scenario.writes && epoch === 1 ? listNames(scenario.writes.slice(from, to)) : countWrites(to - from);
+  return scenario.writes && epoch === 1 ? listNames(scenario.writes.slice(from, to)) : countOf(to - from, 'write');
 }
 
 /** The writes that a quorum had at the start, and that this history lacks; null if there are none. */

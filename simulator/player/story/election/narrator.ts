@@ -5,24 +5,20 @@ import type { ElectionScenario } from '#simulator/player/election-scenario.js';
 import { campaigns } from '#simulator/player/story/election/campaigns.js';
 import { historiesAt, lostWrites } from '#simulator/player/story/election/history.js';
 import { roles } from '#simulator/player/story/election/roles.js';
-import { electionScene, linksAt } from '#simulator/player/story/election/scene.js';
+import { electionScene } from '#simulator/player/story/election/scene.js';
 import {
   choiceOf,
-  describeQuorum,
-  isQuorum,
-  largestGroup,
-  leadersAt,
+  clusterAt,
   list,
   machineOf,
   polish,
-  reachOf,
   teamOf,
   workingLeaderAt,
 } from '#simulator/player/story/election/servers.js';
 import { voting } from '#simulator/player/story/election/voting.js';
 import { type Fault, findFaults } from '#simulator/player/story/faults.js';
 import { type Moment, only } from '#simulator/player/story/moment.js';
-import { NO_SERVER, SILENT_PARTITION, withoutLeader } from '#simulator/player/story/quorum.js';
+import { NO_SERVER, SILENT_PARTITION } from '#simulator/player/story/quorum.js';
 import type { Caption, Story } from '#simulator/player/story/story.js';
 import { type FinalState, type Narrator, type StoryPlan, tellStory } from '#simulator/player/story/tell-story.js';
 
@@ -50,18 +46,21 @@ const narrator: Narrator<ElectionRun> = {
 };
 
 function faults(run: ElectionRun): Moment[] {
-  const links = linksAt(run.frameAt(0)).map(({ from, to }) => [from, to] as const);
-  return findFaults(run, links).map((fault) => ({ ...fault, why: explain(run.frameAt(fault.frame), fault) }));
+  return findFaults(run, clusterAt(run.frameAt(0)).links).map((fault) => ({
+    ...fault,
+    why: explain(run.frameAt(fault.frame), fault),
+  }));
 }
 
 function explain(frame: ElectionFrame, { kind, focus }: Fault): string {
   if (kind === 'heal') return 'Votes that the network held back can arrive now.';
-  const count = largestGroup(frame);
-  if (count === 0) return kind === 'partition' ? SILENT_PARTITION : NO_SERVER.what;
-  const quorum = describeQuorum(frame, count);
-  if (!isQuorum(frame, count)) return `${quorum}, so no leader can be elected, and no write can commit.`;
+  const cluster = clusterAt(frame);
+  const group = cluster.largestGroup;
+  if (group.length === 0) return kind === 'partition' ? SILENT_PARTITION : NO_SERVER.what;
+  const quorum = cluster.describeQuorum(group);
+  if (!cluster.isQuorum(group)) return `${quorum}, so no leader can be elected, and no write can commit.`;
   if (kind === 'partition') {
-    const stranded = leadersAt(frame).find((leader) => !isQuorum(frame, reachOf(frame, leader).length));
+    const stranded = cluster.strandedLeader;
     const state = stranded ? `server ${stranded.id} still acts as the leader, but cannot reach a quorum` : quorum;
     return `${state}. ${SILENT_PARTITION}`;
   }
@@ -76,32 +75,31 @@ function explain(frame: ElectionFrame, { kind, focus }: Fault): string {
 function finalState(run: ElectionRun): FinalState {
   const last = run.frames.length - 1;
   const frame = run.frameAt(last);
+  const cluster = clusterAt(frame);
   const leader = workingLeaderAt(frame);
   if (run.isCutShort) {
     const why = 'A correct election falls silent once the servers agree.';
     return { what: 'The run is cut short, because the servers have sent too many votes.', why, isTrouble: true };
   }
-  if (largestGroup(frame) === 0) return NO_SERVER;
-  const stranded = leadersAt(frame).filter((other) => other !== leader);
-  const pretend = `${list(stranded)} still ${byCount(stranded, 'acts', 'act')} as the leader, but cannot commit.`;
-  if (leader === undefined)
-    return withoutLeader(largestGroup(frame), frame.servers.length, stranded.length > 0 ? pretend : null);
+  if (cluster.largestGroup.length === 0) return NO_SERVER;
+  if (leader === undefined) return cluster.withoutLeader();
   const [mistake] = [...only(roles(run), 'wrong-leader'), ...only(voting(run), 'wrong-vote')];
   if (mistake !== undefined) {
     const lost = lostWrites(run, historiesAt(run, last)[leader.id - 1]);
     const what = `server ${leader.id} leads, but the election broke its rules${lost === null ? '' : ` and lost ${lost}`}.`;
     return { what, why: mistake.why.replace('That is a mistake.', 'A server adopted a worse vote.'), isTrouble: true };
   }
-  const team = teamOf(frame, leader);
+  const team = teamOf(cluster, leader);
+  const stranded = cluster.leaders.filter((other) => other !== leader);
   const down = frame.servers.filter(({ state }) => state === 'down');
   const absent = frame.servers.filter((server) => ![...team, ...down, ...stranded].includes(server));
   const sentences = [
-    ...(stranded.length > 0 ? [pretend] : []),
+    ...(stranded.length > 0 ? [cluster.describeStranded(stranded)] : []),
     ...(down.length > 0 ? [`${list(down)} ${byCount(down, 'is', 'are')} down.`] : []),
     ...(absent.length > 0 ? [`${list(absent)} ${byCount(absent, 'is', 'are')} not connected to the leader.`] : []),
-    `${describeQuorum(frame, team.length)}, so the ensemble accepts writes.`,
+    `${cluster.describeQuorum(team)}, so the ensemble accepts writes.`,
   ].join(' ');
-  const missing = absent.filter((server) => reachOf(frame, leader).includes(server));
+  const missing = absent.filter((server) => cluster.reachOf(leader).includes(server));
   if (missing.length === 0) return { what: sentences, why: '', isTrouble: false };
   const what = `server ${leader.id} leads, but ${list(missing)} ${byCount(missing, 'has', 'have')} not joined it.`;
   return { what, why: sentences, isTrouble: true };

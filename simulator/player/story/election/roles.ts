@@ -6,7 +6,6 @@ import {
   type Change,
   causesOf,
   changesOf,
-  elapsedMs,
   type Group,
   groupChanges,
   heldSince,
@@ -16,16 +15,13 @@ import {
 import { describeWrites, historiesAt, lostWrites, writesIn } from '#simulator/player/story/election/history.js';
 import {
   choiceOf,
+  clusterAt,
   compareCandidates,
   compareHistories,
-  describeQuorum,
-  isQuorum,
-  leadersAt,
   list,
   machineOf,
-  reachOf,
 } from '#simulator/player/story/election/servers.js';
-import type { Moment } from '#simulator/player/story/moment.js';
+import { elapsedMs, type Moment } from '#simulator/player/story/moment.js';
 
 type Told = Omit<Moment, 'frame' | 'focus'> & Partial<Moment>;
 
@@ -36,7 +32,8 @@ const FULL_WAIT_MS = FINALIZE_WAIT_MS - 0.001;
 export function roles(run: ElectionRun): Moment[] {
   const decisions = changesOf(run, (before, after) => before.state === 'looking' && hasRole(after));
   const isJoining = ({ frame, before, after }: Change): boolean =>
-    choiceOf(before) !== choiceOf(after) && leadersAt(run.frameAt(frame - 1)).some(({ id }) => id === choiceOf(after));
+    choiceOf(before) !== choiceOf(after) &&
+    clusterAt(run.frameAt(frame - 1)).leaders.some(({ id }) => id === choiceOf(after));
   const synchronizations = changesOf(run, (before, after) => after.isEstablished && !before.isEstablished);
   const tell = (changes: readonly Change[], describe: (run: ElectionRun, group: Group) => Told | null): Moment[] =>
     groupChanges(run, changes, ({ after }) => choiceOf(after)).flatMap((group) => {
@@ -79,7 +76,7 @@ function decided(run: ElectionRun, group: Group): Told {
     };
   }
   const mistake = findMistake(run, win);
-  const leaders = leadersAt(now).sort((a, b) => (a.round ?? 0) - (b.round ?? 0));
+  const leaders = clusterAt(now).leaders.sort((a, b) => (a.round ?? 0) - (b.round ?? 0));
   if (leaders.length > 1) {
     const names = listNames(leaders.map((leader) => `server ${leader.id}`));
     return {
@@ -109,10 +106,10 @@ function supportersOf(run: ElectionRun, { frame, after: winner }: Change): Serve
 
 /** @returns null if a correct election could have had this winner */
 function findMistake(run: ElectionRun, win: Change): string | null {
-  const now = run.frameAt(win.frame);
+  const cluster = clusterAt(run.frameAt(win.frame));
   const supporters = supportersOf(run, win);
-  if (!isQuorum(now, supporters.length))
-    return `server ${win.after.id} won with too few votes: ${describeQuorum(now, supporters.length)}.`;
+  if (!cluster.isQuorum(supporters))
+    return `server ${win.after.id} won with too few votes: ${cluster.describeQuorum(supporters)}.`;
   const ahead = supporters.filter(
     ({ state, candidacy, vote }) => state === 'looking' && vote !== null && compareHistories(candidacy, vote) > 0,
   );
@@ -121,8 +118,8 @@ function findMistake(run: ElectionRun, win: Change): string | null {
 }
 
 function explainWin(run: ElectionRun, { frame, changes }: Group, winner: ServerFrame): string {
-  const now = run.frameAt(frame);
-  const better = reachOf(now, winner).filter(({ candidacy }) => compareCandidates(candidacy, winner.candidacy) > 0);
+  const reach = clusterAt(run.frameAt(frame)).reachOf(winner);
+  const better = reach.filter(({ candidacy }) => compareCandidates(candidacy, winner.candidacy) > 0);
   if (better.length > 0)
     return `${list(better)} ${byCount(better, 'ranks', 'rank')} higher, but the others settled first. A winner has to be the best only among those who vote for it.`;
   const hasWaited = changes.every((change) => elapsedMs(run, heldSince(run, change), change.frame) >= FULL_WAIT_MS);

@@ -1,10 +1,9 @@
 /** Draws an election: each server with its vote or role, and its history. */
-import { displayName } from '#simulator/player/captions/phrases.js';
-import type { ElectionFrame, ElectionRun, ServerFrame } from '#simulator/player/election-run.js';
-import { countWrites, type History, historiesAt } from '#simulator/player/story/election/history.js';
-import { choiceOf, machineOf } from '#simulator/player/story/election/servers.js';
-import { isCut } from '#simulator/player/story/moment.js';
-import type { Card, Link, Row, Scene } from '#simulator/player/story/story.js';
+import { countOf, displayName } from '#simulator/player/captions/phrases.js';
+import type { ElectionRun, ServerFrame } from '#simulator/player/election-run.js';
+import { type History, historiesAt } from '#simulator/player/story/election/history.js';
+import { choiceOf, clusterAt, machineOf } from '#simulator/player/story/election/servers.js';
+import type { Card, Row, Scene } from '#simulator/player/story/story.js';
 
 export function electionScene(run: ElectionRun, index: number): Scene {
   const frame = run.frameAt(index);
@@ -21,7 +20,7 @@ export function electionScene(run: ElectionRun, index: number): Scene {
       rows: historyRows(run, histories[position] ?? []),
     };
   });
-  return { cards, links: linksAt(frame) };
+  return { cards, links: clusterAt(frame).links };
 }
 
 function roleOf(server: ServerFrame): Pick<Card, 'state' | 'status'> {
@@ -38,18 +37,8 @@ function roleOf(server: ServerFrame): Pick<Card, 'state' | 'status'> {
 function historyRows({ scenario, zoo }: ElectionRun, history: History): Row[] {
   const row = (text: string, note: string): Row => ({ key: text, text, note, tone: 'plain' });
   const summarize = (parts: History): Row[] =>
-    parts.map(({ epoch, writes }) => row(`epoch ${epoch}`, countWrites(writes)));
+    parts.map(({ epoch, writes }) => row(`epoch ${epoch}`, countOf(writes, 'write')));
   if (scenario.writes === undefined) return summarize(history.slice(zoo.servers.size > 3 ? -2 : -3));
   const named = scenario.writes.slice(0, history[0]?.writes).map((name) => row(name, ''));
   return [...named, ...summarize(history.filter(({ epoch, writes }) => epoch > 1 && writes > 0).slice(-1))];
-}
-
-export function linksAt(frame: ElectionFrame): Link[] {
-  return frame.servers.flatMap((a, position) =>
-    frame.servers.slice(position + 1).map((b): Link => {
-      const [from, to] = [machineOf(a), machineOf(b)];
-      const isUp = a.state !== 'down' && b.state !== 'down';
-      return { from, to, state: isCut(frame, from, to) ? 'cut' : isUp ? 'connected' : 'idle' };
-    }),
-  );
 }

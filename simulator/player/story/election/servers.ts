@@ -1,7 +1,7 @@
 /** What the frames of an election say about its servers, and how captions name them. */
 import { listNames } from '#simulator/player/captions/phrases.js';
 import type { Candidacy, ElectionFrame, ServerFrame } from '#simulator/player/election-run.js';
-import { describeCount, isMajority, largestReach, reachableFrom } from '#simulator/player/story/quorum.js';
+import { ClusterView } from '#simulator/player/story/quorum.js';
 import type { Caption } from '#simulator/player/story/story.js';
 
 type Named = Pick<ServerFrame, 'id'>;
@@ -11,32 +11,22 @@ export const machineOf = ({ id }: Named): string => `zk${id}`;
 /** The server that it votes for or follows. A server that has only just started is about to vote for itself. */
 export const choiceOf = ({ id, vote }: ServerFrame): number => vote?.id ?? id;
 
-export const leadersAt = ({ servers }: ElectionFrame): ServerFrame[] =>
-  servers.filter(({ state }) => state === 'leading');
-
-export const isQuorum = ({ servers }: ElectionFrame, count: number): boolean => isMajority(count, servers.length);
-
-export const describeQuorum = ({ servers }: ElectionFrame, count: number): string =>
-  describeCount(count, servers.length);
-
-const runningAt = ({ servers }: ElectionFrame): string[] =>
-  servers.filter(({ state }) => state !== 'down').map(machineOf);
-
-/** The running servers that this one can reach, including itself. */
-export function reachOf(frame: ElectionFrame, server: Named): ServerFrame[] {
-  const names = reachableFrom(frame, runningAt(frame), machineOf(server));
-  return frame.servers.filter((other) => names.includes(machineOf(other)));
-}
-
-export const largestGroup = (frame: ElectionFrame): number => largestReach(frame, runningAt(frame));
+export const clusterAt = (frame: ElectionFrame): ClusterView<ServerFrame> =>
+  new ClusterView<ServerFrame>(frame, frame.servers, {
+    nameOf: machineOf,
+    isRunning: ({ state }) => state !== 'down',
+    isLeading: ({ state }) => state === 'leading',
+  });
 
 /** A leader and the followers that it can reach. */
-export const teamOf = (frame: ElectionFrame, leader: Named): ServerFrame[] =>
-  reachOf(frame, leader).filter((server) => server.state !== 'looking' && choiceOf(server) === leader.id);
+export const teamOf = (cluster: ClusterView<ServerFrame>, leader: ServerFrame): ServerFrame[] =>
+  cluster.reachOf(leader).filter((server) => server.state !== 'looking' && choiceOf(server) === leader.id);
 
 /** The leader that can commit writes. */
-export const workingLeaderAt = (frame: ElectionFrame): ServerFrame | undefined =>
-  leadersAt(frame).find((leader) => leader.isEstablished && isQuorum(frame, teamOf(frame, leader).length));
+export function workingLeaderAt(frame: ElectionFrame): ServerFrame | undefined {
+  const cluster = clusterAt(frame);
+  return cluster.leaders.find((leader) => leader.isEstablished && cluster.isQuorum(teamOf(cluster, leader)));
+}
 
 /** Positive if the first history is more recent. It does not use the election's code, which may be a learner's. */
 export const compareHistories = (a: Candidacy, b: Candidacy): number => a.epoch - b.epoch || a.writes - b.writes;

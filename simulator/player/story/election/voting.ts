@@ -6,7 +6,6 @@ import {
   type Change,
   causesOf,
   changesOf,
-  elapsedMs,
   endOfBurst,
   type Group,
   groupChanges,
@@ -17,15 +16,13 @@ import {
 import { describeWrites } from '#simulator/player/story/election/history.js';
 import {
   choiceOf,
+  clusterAt,
   compareCandidates,
   compareHistories,
-  describeQuorum,
-  isQuorum,
   list,
   machineOf,
-  reachOf,
 } from '#simulator/player/story/election/servers.js';
-import { firstFrame, type Moment } from '#simulator/player/story/moment.js';
+import { elapsedMs, firstFrame, type Moment } from '#simulator/player/story/moment.js';
 
 /** A vote that a better one replaces within this time is not worth a step, unless it is the first. */
 const FLEETING_MS = 100;
@@ -88,10 +85,11 @@ function explainRank(run: ElectionRun, better: Candidacy, worse: Candidacy): str
 /** Told for the first election only, after its last change of a vote. */
 function quorum(run: ElectionRun, group: Group): Moment[] {
   const frame = endOfBurst(run, group.frame);
-  const now = run.frameAt(frame);
+  const cluster = clusterAt(run.frameAt(frame));
   const id = choiceOf(group.first.after);
-  const voters = reachOf(now, { id }).filter((server) => server.state === 'looking' && choiceOf(server) === id);
-  if (!isQuorum(now, voters.length)) return [];
+  const reach = cluster.reachOf(cluster.voters[id - 1]);
+  const voters = reach.filter((server) => server.state === 'looking' && choiceOf(server) === id);
+  if (!cluster.isQuorum(voters)) return [];
   const focus = voters.map(machineOf);
   const votes = notificationsIn(run, 0, frame).filter(
     ({ entry }) => entry.to === machineOf({ id }) && Number(entry.vote?.leader) === id && focus.includes(entry.from),
@@ -103,7 +101,7 @@ function quorum(run: ElectionRun, group: Group): Moment[] {
       focus,
       arrows: voteArrows(run, votes),
       entryIndex: votes.at(-1)?.entryIndex ?? -1,
-      what: `The votes agree on server ${id}: ${describeQuorum(now, voters.length)}.`,
+      what: `The votes agree on server ${id}: ${cluster.describeQuorum(voters)}.`,
       why: `Any majority, called a quorum, would be enough. Even so, a server waits ${FINALIZE_WAIT_MS} ms, in case a better vote is on its way.`,
     },
   ];

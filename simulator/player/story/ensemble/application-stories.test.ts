@@ -69,12 +69,9 @@ test.each([
   ['clock-set-back', clockSetBack, '3 payments have a duplicate ID'],
   ['strategy-comparison', strategyComparison, 'reached 50, and more than 10% of requests take longer than 100 ms'],
   ['zombie-controller', zombieController, 'The old controller still gave orders, but brokers rejected them'],
-])('%s ends on its point, and stays true when the reader interferes', async (name, scenario, point) => {
-  const subject = ensembleSubject(name, scenario);
-  const { steps } = await checker.checkDefault(subject, 7);
-  expect(steps.at(-1)?.what).toContain(point);
-  await checker.checkVariations(subject, 3);
-});
+])('%s ends on its point, and stays true when the reader interferes', (name, scenario, point) =>
+  checker.checkScenario(ensembleSubject(name, scenario), 7, point, 3),
+);
 
 test('the slow worker gets no more requests once the shops count their unanswered ones', async () => {
   const subject = ensembleSubject('strategy-comparison', strategyComparison);

@@ -1,23 +1,14 @@
 /** Says what each fault means for an ensemble: whether it still has a leader, and whether a quorum is left. */
 import { byCount } from '#simulator/player/captions/phrases.js';
-import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import {
-  describeQuorum,
-  isQuorum,
-  largestGroup,
-  leadersAt,
-  memberAt,
-  nameOf,
-  reachOf,
-} from '#simulator/player/story/ensemble/members.js';
+import type { EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
+import { clusterAt, memberAt, nameOf } from '#simulator/player/story/ensemble/members.js';
 import { linksAt } from '#simulator/player/story/ensemble/scene.js';
 import { type Fault, findFaults } from '#simulator/player/story/faults.js';
 import { isCut, type Moment } from '#simulator/player/story/moment.js';
-import { SILENT_PARTITION } from '#simulator/player/story/quorum.js';
+import { type ClusterView, SILENT_PARTITION } from '#simulator/player/story/quorum.js';
 
 export function faults(run: EnsembleRun): Moment[] {
-  const links = linksAt(run, -1).map(({ from, to }) => [from, to] as const);
-  return findFaults(run, links).map((fault) => ({ ...fault, why: explain(run, fault) }));
+  return findFaults(run, linksAt(run, -1)).map((fault) => ({ ...fault, why: explain(run, fault) }));
 }
 
 function explain(run: EnsembleRun, fault: Fault): string {
@@ -38,25 +29,25 @@ function explain(run: EnsembleRun, fault: Fault): string {
       return 'Messages that the network held back can arrive now.';
     case 'partition':
       if (!hasServerLinkChanged) return 'The session lives on until its timeout expires.';
-      return `${describeSides(run, fault)} ${SILENT_PARTITION}`;
+      return `${describeSides(clusterAt(run, frame))} ${SILENT_PARTITION}`;
     default:
-      return servers.length === 0 ? 'The session lives on until its timeout expires.' : describeSurvivors(run, fault);
+      return servers.length === 0
+        ? 'The session lives on until its timeout expires.'
+        : describeSurvivors(clusterAt(run, frame));
   }
 }
 
-function describeSides(run: EnsembleRun, fault: Fault): string {
-  const frame = run.frameAt(fault.frame);
-  if (!isQuorum(run, largestGroup(run, frame))) return 'No server can reach a quorum.';
-  const stranded = leadersAt(frame).find((leader) => !isQuorum(run, reachOf(run, frame, leader)));
+function describeSides(cluster: ClusterView<MemberFrame>): string {
+  if (!cluster.isQuorum(cluster.largestGroup)) return 'No server can reach a quorum.';
+  const stranded = cluster.strandedLeader;
   if (stranded) return `${nameOf(stranded)} still acts as the leader, but cannot reach a quorum.`;
-  return `${leadersAt(frame).length > 0 ? 'The leader can still reach' : 'There is still'} a quorum.`;
+  return `${cluster.leaders.length > 0 ? 'The leader can still reach' : 'There is still'} a quorum.`;
 }
 
-function describeSurvivors(run: EnsembleRun, fault: Fault): string {
-  const frame = run.frameAt(fault.frame);
-  const group = largestGroup(run, frame);
+function describeSurvivors(cluster: ClusterView<MemberFrame>): string {
+  const group = cluster.largestGroup;
   if (group.length === 0) return 'No server is running, so every request fails.';
-  if (!isQuorum(run, group)) return `${describeQuorum(run, group)}, so no new write can commit.`;
-  const hasLeader = leadersAt(frame).some((leader) => isQuorum(run, reachOf(run, frame, leader)));
-  return `${describeQuorum(run, group)}, so ${hasLeader ? 'writes continue' : 'the others can elect a leader'}.`;
+  if (!cluster.isQuorum(group)) return `${cluster.describeQuorum(group)}, so no new write can commit.`;
+  const hasLeader = cluster.leaders.some((leader) => cluster.isQuorum(cluster.reachOf(leader)));
+  return `${cluster.describeQuorum(group)}, so ${hasLeader ? 'writes continue' : 'the others can elect a leader'}.`;
 }

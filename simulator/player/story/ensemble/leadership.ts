@@ -4,31 +4,27 @@ import { PacketType } from '#29-zab/quorum-packets.js';
 import { byCount } from '#simulator/player/captions/phrases.js';
 import type { EnsembleFrame, EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
 import {
-  describeQuorum,
+  clusterAt,
   epochAt,
   isCommitted,
   isLeader,
   isObserver,
-  isQuorum,
-  leadersAt,
   listMembers,
   listWrites,
   logOf,
   nameOf,
-  reachOf,
-  voterCount,
-  votersAt,
 } from '#simulator/player/story/ensemble/members.js';
 import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
-import { entriesOf, firstFrame, type Moment } from '#simulator/player/story/moment.js';
-import { explainStepDown } from '#simulator/player/story/quorum.js';
+import {
+  elapsedMs,
+  entriesOf,
+  findChanges,
+  firstFrame,
+  type Moment,
+  type Change as ServerChange,
+} from '#simulator/player/story/moment.js';
 
-/** A server's state in two successive frames. */
-interface Change {
-  readonly frame: number;
-  readonly before: MemberFrame;
-  readonly after: MemberFrame;
-}
+type Change = ServerChange<MemberFrame>;
 
 /** Followers that lose their leader, or join a new one, within this time are told together. */
 const TOGETHER_MS = 500;
@@ -36,14 +32,11 @@ const TOGETHER_MS = 500;
 /** The kinds are `looking`, `step-down`, `dead-leader`, `elected`, `established` and `rejoined`. */
 export function leadership(run: EnsembleRun): Moment[] {
   if (run.frameAt(0).servers.length === 1) return [];
-  const changes = run.frames.flatMap(({ servers }, frame) =>
-    servers.map((after, index): Change => ({ frame, before: run.frameAt(frame - 1).servers[index] ?? after, after })),
-  );
-  const ended = changes.filter(
-    ({ before, after }) => before.leader !== null && after.leader === null && after.state !== 'down',
-  );
-  const begun = changes.filter(({ before, after }) => after.leader !== null && after.leader !== before.leader);
-  const serving = changes.filter(({ before, after }) => after.isServing && !before.isServing);
+  const changesOf = (matches: (before: MemberFrame, after: MemberFrame) => boolean): Change[] =>
+    findChanges(run, ({ servers }) => servers, matches);
+  const ended = changesOf((before, after) => before.leader !== null && after.leader === null && after.state !== 'down');
+  const begun = changesOf((before, after) => after.leader !== null && after.leader !== before.leader);
+  const serving = changesOf((before, after) => after.isServing && !before.isServing);
   const leaders = serving.filter(({ after }) => isLeader(after));
   const isWithNewLeader = (change: Change): boolean =>
     leaders.some((leader) => leader.after.id === change.after.leader && areTogether(run, leader, change));
@@ -67,7 +60,7 @@ export function leadership(run: EnsembleRun): Moment[] {
 }
 
 const areTogether = (run: EnsembleRun, a: Change, b: Change): boolean =>
-  Math.abs(run.frameAt(a.frame).atMs - run.frameAt(b.frame).atMs) < TOGETHER_MS;
+  Math.abs(elapsedMs(run, a.frame, b.frame)) < TOGETHER_MS;
 
 const leaderOf = (run: EnsembleRun, { frame, after }: Change): MemberFrame | undefined =>
   run.frameAt(frame).servers.find(({ id }) => id === after.leader);
@@ -99,23 +92,22 @@ function roleEntryOf(run: EnsembleRun, { frame, focus }: Moment): number {
 
 function looking(run: EnsembleRun, changes: readonly [Change, ...Change[]]): Moment {
   const { members, ...where } = place(changes);
-  const frame = run.frameAt(where.frame);
-  const reach = reachOf(run, frame, changes[0].after);
+  const cluster = clusterAt(run, run.frameAt(where.frame));
+  const reach = cluster.reachOf(changes[0].after);
   const verbs = byCount(members, 'gives up on its leader, and stops', 'give up on their leader, and stop');
   const what = `${listMembers(members)} ${verbs} serving clients.`;
   if (members.every((member) => isObserver(run, member))) {
     const why = 'An observer without a leader cannot tell how stale it is. It has no vote, so it can only wait.';
     return { ...where, kind: 'looking', what, why };
   }
-  const why = isQuorum(run, reach)
+  const why = cluster.isQuorum(reach)
     ? 'A server without a leader may be out of date, so it disconnects its clients and calls an election.'
-    : `${byCount(members, 'It calls', 'They call')} an election, but ${describeQuorum(run, reach)}.`;
+    : `${byCount(members, 'It calls', 'They call')} an election, but ${cluster.describeQuorum(reach)}.`;
   return { ...where, kind: 'looking', what, why };
 }
 
 function stepDown(run: EnsembleRun, { frame, before, after }: Change): Moment {
-  const reach = reachOf(run, run.frameAt(frame), after);
-  const why = explainStepDown(before.isServing, reach.length, voterCount(run));
+  const why = clusterAt(run, run.frameAt(frame)).explainStepDown(after, before.isServing);
   return { kind: 'step-down', frame, focus: [nameOf(after)], what: `${nameOf(after)} steps down.`, why };
 }
 
@@ -135,7 +127,7 @@ function elected(run: EnsembleRun, { frame, after: winner }: Change): Moment {
   const received = run.votes.filter(
     ({ to, arrivedMs }) => to === nameOf(winner) && arrivedMs !== null && arrivedMs <= now.atMs,
   );
-  const supporters = votersAt(run, now).filter((voter) => {
+  const supporters = clusterAt(run, now).voters.filter((voter) => {
     const vote = received.findLast(({ from, vote }) => from === nameOf(voter) && vote !== null)?.vote;
     return (
       voter.state !== 'down' &&
@@ -190,13 +182,13 @@ function explainWin(
 function established(run: EnsembleRun, change: Change): Moment {
   const leader = change.after;
   const serving = (frame: EnsembleFrame): MemberFrame[] =>
-    votersAt(run, frame).filter((member) => member.isServing && member.leader === leader.id);
+    clusterAt(run, frame).voters.filter((member) => member.isServing && member.leader === leader.id);
   const next = firstFrame(
     run,
-    (frame) => isQuorum(run, serving(frame)) || !frame.servers[leader.id - 1]?.isServing,
+    (frame) => clusterAt(run).isQuorum(serving(frame)) || !frame.servers[leader.id - 1]?.isServing,
     change.frame,
   );
-  const frame = next !== null && isQuorum(run, serving(run.frameAt(next))) ? next : change.frame;
+  const frame = next !== null && clusterAt(run).isQuorum(serving(run.frameAt(next))) ? next : change.frame;
   const [before, now] = [run.frameAt(change.frame - 1), run.frameAt(frame)];
   const [name, epoch] = [nameOf(leader), epochAt(now, leader)];
   const packets = quorumPackets(run, PacketType.upToDate).filter(
@@ -204,10 +196,10 @@ function established(run: EnsembleRun, change: Change): Moment {
   );
   const moment = { kind: 'established', frame, focus: [name], arrows: quorumArrows(run, packets) };
   const what = `${name} starts a new term as the leader: epoch ${epoch}.`;
-  const joined = votersAt(run, now).filter((voter) => epochAt(now, voter) >= epoch);
-  if (!isQuorum(run, joined))
+  const joined = clusterAt(run, now).voters.filter((voter) => epochAt(now, voter) >= epoch);
+  if (!clusterAt(run).isQuorum(joined))
     return { ...moment, what, why: `That is a bug: no quorum has synchronized with it in this epoch.` };
-  const rival = leadersAt(now).find(({ id }) => id !== leader.id);
+  const rival = clusterAt(run, now).leaders.find(({ id }) => id !== leader.id);
   if (rival !== undefined) {
     return {
       ...moment,

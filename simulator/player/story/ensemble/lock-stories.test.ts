@@ -80,12 +80,9 @@ test.each([
   ['lock-moves', lockMoves, 'The lock moved to w2, and w1 had stopped its work'],
   ['paused-lock-holder', pausedLockHolder, 'The batch is paid twice'],
   ['fencing-token', fencingToken, 'The batch is paid once, because the bank refused the stale token'],
-])('%s ends on its point, and stays true when the reader interferes', async (name, scenario, point) => {
-  const subject = ensembleSubject(name, scenario);
-  const { steps } = await checker.checkDefault(subject, 7);
-  expect(steps.at(-1)?.what).toContain(point);
-  await checker.checkVariations(subject, 3);
-});
+])('%s ends on its point, and stays true when the reader interferes', (name, scenario, point) =>
+  checker.checkScenario(ensembleSubject(name, scenario), 7, point, 3),
+);
 
 test('the lock stays with w1 if the partition heals in time', async () => {
   const subject = ensembleSubject('lock-moves', lockMoves);

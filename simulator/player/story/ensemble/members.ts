@@ -3,8 +3,7 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import { byCount, listNames } from '#simulator/player/captions/phrases.js';
 import type { EnsembleFrame, EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
-import { isCut } from '#simulator/player/story/moment.js';
-import { describeCount, isMajority } from '#simulator/player/story/quorum.js';
+import { ClusterView } from '#simulator/player/story/quorum.js';
 import type { LogCell } from '#simulator/player/views/log-view.js';
 
 export const nameOf = ({ id }: Pick<MemberFrame, 'id'>): string => `zoo${id}`;
@@ -12,47 +11,24 @@ export const nameOf = ({ id }: Pick<MemberFrame, 'id'>): string => `zoo${id}`;
 export const memberAt = (frame: EnsembleFrame, name: string): MemberFrame | undefined =>
   frame.servers.find((member) => nameOf(member) === name);
 
-export const voterCount = ({ scenario }: EnsembleRun): number => scenario.servers ?? 3;
+const voterCount = ({ scenario }: EnsembleRun): number => scenario.servers ?? 3;
 
-export const votersAt = (run: EnsembleRun, frame: EnsembleFrame): MemberFrame[] =>
-  frame.servers.slice(0, voterCount(run));
-
-export const isQuorum = (run: EnsembleRun, voters: readonly unknown[]): boolean =>
-  voters.length >= (quorumSizeOf(run) ?? 0) && isMajority(voters.length, voterCount(run));
-
-const quorumSizeOf = (run: EnsembleRun): number | undefined => run.scenario.quorumSize?.(run.choice);
+/** @param frame the size of a quorum is the same at every frame */
+export const clusterAt = (run: EnsembleRun, frame: EnsembleFrame = run.frameAt(-1)): ClusterView<MemberFrame> =>
+  new ClusterView<MemberFrame>(frame, frame.servers, {
+    nameOf,
+    isRunning: ({ state }) => state !== 'down',
+    isLeading: (member) => isLeader(member) && member.isServing,
+    voterCount: voterCount(run),
+    quorumSize: run.scenario.quorumSize?.(run.choice),
+  });
 
 export const isObserver = (run: EnsembleRun, { id }: Pick<MemberFrame, 'id'>): boolean => id > voterCount(run);
 
 export const isLeader = ({ id, leader }: MemberFrame): boolean => leader === id;
 
-/** The servers that act as leaders. There are two until a deposed one notices. */
-export const leadersAt = ({ servers }: EnsembleFrame): MemberFrame[] =>
-  servers.filter((member) => isLeader(member) && member.isServing);
-
 export const epochAt = ({ logs }: EnsembleFrame, { id }: MemberFrame): number =>
   logs.servers[id - 1]?.currentEpoch ?? 0;
-
-/** The running voters that this server can reach, including itself. */
-export function reachOf(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): MemberFrame[] {
-  if (member.state === 'down') return [];
-  return votersAt(run, frame).filter((other) => other.state !== 'down' && !isCut(frame, nameOf(member), nameOf(other)));
-}
-
-/** The most voters that any one of them can reach. */
-export const largestGroup = (run: EnsembleRun, frame: EnsembleFrame): MemberFrame[] =>
-  votersAt(run, frame)
-    .map((member) => reachOf(run, frame, member))
-    .reduce((largest, group) => (group.length > largest.length ? group : largest));
-
-/** `2 of 3 servers are a quorum`, `1 of 3 servers is not a quorum` */
-export function describeQuorum(run: EnsembleRun, voters: readonly unknown[]): string {
-  const [count, total] = [voters.length, voterCount(run)];
-  if (quorumSizeOf(run) !== undefined)
-    return `${count} of ${total} servers ${byCount(voters, 'is', 'are')}${isQuorum(run, voters) ? '' : ' not'} enough`;
-  const sentence = describeCount(count, total);
-  return run.scenario.observers ? sentence.replace('servers', 'voters') : sentence;
-}
 
 export const cellOf = ({ logs }: EnsembleFrame, { id }: Pick<MemberFrame, 'id'>, zxid: Zxid): LogCell | null =>
   logs.rows.find((row) => row.zxid === zxid)?.cells[id - 1] ?? null;
@@ -66,7 +42,7 @@ export const isDurable = (frame: EnsembleFrame, member: Pick<MemberFrame, 'id'>,
 
 /** The voters that have the transaction on disk. */
 export const holdersOf = (run: EnsembleRun, frame: EnsembleFrame, zxid: Zxid): MemberFrame[] =>
-  votersAt(run, frame).filter((member) => isDurable(frame, member, zxid));
+  clusterAt(run, frame).voters.filter((member) => isDurable(frame, member, zxid));
 
 /** Whether any server has committed the transaction. */
 export const isCommitted = ({ logs }: EnsembleFrame, zxid: Zxid): boolean =>

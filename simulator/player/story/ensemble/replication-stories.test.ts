@@ -50,12 +50,9 @@ test.each([
   ['leader-failover', leaderCrash, 'w1 saw an error, but its write survived'],
   ['divergent-history', divergentHistory, 'The writes that only zoo3 had logged are gone'],
   ['stale-read', staleRead, 'w2 read batch=7. After a sync, it read batch=8'],
-])('%s ends on its point, and stays true when the reader interferes', async (name, scenario, point) => {
-  const subject = ensembleSubject(name, scenario);
-  const { steps } = await checker.checkDefault(subject, 7);
-  expect(steps.at(-1)?.what).toContain(point);
-  await checker.checkVariations(subject, 3);
-});
+])('%s ends on its point, and stays true when the reader interferes', (name, scenario, point) =>
+  checker.checkScenario(ensembleSubject(name, scenario), 7, point, 3),
+);
 
 const freePlay = ensembleSubject('three-servers', threeServers);
 

@@ -7,17 +7,15 @@ import { listNames } from '#simulator/player/captions/phrases.js';
 import type { EnsembleFrame, EnsembleRun, MemberFrame } from '#simulator/player/ensemble-run.js';
 import {
   cellOf,
-  describeQuorum,
+  clusterAt,
   epochAt,
   holdersOf,
   isDurable,
   isObserver,
-  isQuorum,
   listMembers,
   listWrites,
   memberAt,
   nameOf,
-  votersAt,
 } from '#simulator/player/story/ensemble/members.js';
 import { quorumArrows, quorumPackets } from '#simulator/player/story/ensemble/packets.js';
 import { firstFrame, isCut, type Located, type Moment } from '#simulator/player/story/moment.js';
@@ -88,7 +86,7 @@ function proposal(broadcast: Broadcast): Moment[] {
 function copies(broadcast: Broadcast): Moment[] {
   const { run, zxid, label, leader, packets, when } = broadcast;
   const commitFrame = commitFrameOf(broadcast) ?? Number.POSITIVE_INFINITY;
-  return votersAt(run, run.frameAt(0)).flatMap((voter): Moment[] => {
+  return clusterAt(run, run.frameAt(0)).voters.flatMap((voter): Moment[] => {
     const name = nameOf(voter);
     const durable = when((frame) => isDurable(frame, voter, zxid));
     const acks = packets(PacketType.ack)
@@ -109,13 +107,13 @@ function copies(broadcast: Broadcast): Moment[] {
       return frame === commitFrame
         ? []
         : [{ ...moment, kind: 'late-copy', what, why: 'The commit did not wait for this server.' }];
-    if (!isQuorum(run, holders))
+    if (!clusterAt(run).isQuorum(holders))
       return [
         {
           ...moment,
           kind: 'first-copy',
           what,
-          why: `${describeQuorum(run, holders)}, so the write could still be lost.`,
+          why: `${clusterAt(run).describeQuorum(holders)}, so the write could still be lost.`,
         },
       ];
     const why =
@@ -146,8 +144,8 @@ function commit(broadcast: Broadcast): Moment[] {
       focus: [nameOf(leader)],
       entryIndex: sent[0]?.entryIndex ?? -1,
       what: `${nameOf(leader)} commits ${label}.`,
-      why: isQuorum(run, holders)
-        ? `${copies}, and ${describeQuorum(run, holders)}.`
+      why: clusterAt(run).isQuorum(holders)
+        ? `${copies}, and ${clusterAt(run).describeQuorum(holders)}.`
         : `${copies}. That is a bug: a commit must wait until a quorum has it.`,
       // A paused server gets the packet when it resumes, which may be after the run has ended.
       arrows: quorumArrows(run, sent).map((arrow) =>

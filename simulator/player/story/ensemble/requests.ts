@@ -8,10 +8,10 @@ import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { describeCall, exchangeOf, isWrite, packetArrow, resultOf } from '#simulator/player/story/clients.js';
 import {
   cellOf,
+  clusterAt,
   holdersOf,
   isCommitted,
   isLeader,
-  isQuorum,
   listWrites,
   memberAt,
   valuesAt,
@@ -134,7 +134,7 @@ function explain(run: EnsembleRun, call: Call, moment: Moment): Moment {
 function explainSuccess(run: EnsembleRun, call: Call, frame: number): string {
   const zxid = zxidOf(run, call);
   if (zxid === null) return 'A write that has succeeded must never be lost.';
-  return isQuorum(run, holdersOf(run, run.frameAt(frame), zxid))
+  return clusterAt(run).isQuorum(holdersOf(run, run.frameAt(frame), zxid))
     ? 'A quorum has the write on disk, so it must never be lost.'
     : 'That is a bug: no quorum has the write on disk, so it can still be lost.';
 }

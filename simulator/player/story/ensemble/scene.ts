@@ -5,14 +5,14 @@ import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
 import { clientCard, znodeRows } from '#simulator/player/story/clients.js';
 import {
   cellOf,
+  clusterAt,
   epochAt,
   holdersOf,
   isLeader,
-  isQuorum,
+  isObserver,
   nameOf,
-  voterCount,
 } from '#simulator/player/story/ensemble/members.js';
-import { entriesOf, isCut } from '#simulator/player/story/moment.js';
+import { entriesOf, linkAt } from '#simulator/player/story/moment.js';
 import type { Card, Link, Row, Scene } from '#simulator/player/story/story.js';
 import type { LogCell } from '#simulator/player/views/log-view.js';
 
@@ -44,7 +44,7 @@ function roleOf(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): Pi
     return { state: 'waiting', status: isLeader(member) ? 'elected' : `joins zoo${member.leader}` };
   if (frame.servers.length === 1) return { state: 'normal', status: 'ZooKeeper' };
   if (isLeader(member)) return { state: 'leader', status: `leader, epoch ${epochAt(frame, member)}` };
-  return { state: 'normal', status: `${member.id > voterCount(run) ? 'observes' : 'follows'} zoo${member.leader}` };
+  return { state: 'normal', status: `${isObserver(run, member) ? 'observes' : 'follows'} zoo${member.leader}` };
 }
 
 /** The last transaction of the setup and those after it, except the ones that open and close sessions. */
@@ -58,7 +58,7 @@ function logRows(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): R
       const cell = isShown(zxid) ? cellOf(frame, member, zxid) : null;
       const text = abbreviateProtectedNames(run.labelOf(zxid));
       if (cell === null) return [];
-      const isSafe = isQuorum(run, holdersOf(run, frame, zxid));
+      const isSafe = clusterAt(run).isQuorum(holdersOf(run, frame, zxid));
       return [{ key: String(zxid), text, ...describeCell(cell, wasDurable(zxid), isSafe) }];
     })
     .slice(-MAX_LOG_ROWS);
@@ -78,26 +78,17 @@ function describeCell(
 /** The links between the servers, and from each client to the server that it last used. */
 export function linksAt(run: EnsembleRun, index: number): Link[] {
   const frame = run.frameAt(index);
-  const link = (from: string, to: string, isConnected: boolean): Link => ({
-    from,
-    to,
-    state: isCut(frame, from, to) ? 'cut' : isConnected ? 'connected' : 'idle',
-  });
   const connects = entriesOf(run, 'packet').filter(
     ({ entry, frame }) => frame <= index && entry.packet.kind === 'connectResponse',
   );
   return [
-    ...frame.servers.flatMap((a, position) =>
-      frame.servers
-        .slice(position + 1)
-        .map((b) => link(nameOf(a), nameOf(b), a.state !== 'down' && b.state !== 'down')),
-    ),
+    ...clusterAt(run, frame).links,
     ...Object.entries(run.firstServers).map(([name, id]) => {
       const server = connects.findLast(({ entry }) => entry.to === name)?.entry.from ?? nameOf({ id });
       const isConnected = frame.servers.some(
         (member) => nameOf(member) === server && member.view?.clients.includes(name),
       );
-      return link(name, server, isConnected);
+      return linkAt(frame, name, server, isConnected);
     }),
   ];
 }

@@ -2,17 +2,19 @@
 import type { ProtocolEntry } from '#simulator/cluster/protocols/simulated-nodes.js';
 import { listNames } from '#simulator/player/captions/phrases.js';
 import type { NodeFrame, ProtocolRun } from '#simulator/player/protocol-run.js';
-import { arrowOf, entriesOf, type Located } from '#simulator/player/story/moment.js';
+import {
+  arrowOf,
+  elapsedMs,
+  entriesOf,
+  findChanges,
+  type Located,
+  type Change as ServerChange,
+} from '#simulator/player/story/moment.js';
 import type { Arrow } from '#simulator/player/story/story.js';
 
 export type Message = Located<Extract<ProtocolEntry, { kind: 'protocolMessage' }>>;
 
-/** A node in two successive frames. */
-export interface Change {
-  readonly frame: number;
-  readonly before: NodeFrame;
-  readonly after: NodeFrame;
-}
+export type Change = ServerChange<NodeFrame>;
 
 export interface Burst<Item> {
   /** The frame of its last item. */
@@ -36,14 +38,10 @@ export const receivedBy = (run: ProtocolRun, name: string, pattern: RegExp, fram
   );
 
 export const changesOf = (run: ProtocolRun, matches: (before: NodeFrame, after: NodeFrame) => boolean): Change[] =>
-  run.frames.flatMap(({ nodes }, frame) =>
-    nodes
-      .map((after, index): Change => ({ frame, before: run.frameAt(frame - 1).nodes[index] ?? after, after }))
-      .filter(({ before, after }) => matches(before, after)),
-  );
+  findChanges(run, ({ nodes }) => nodes, matches);
 
 /** How many faults and repairs came before this frame. */
-export const faultsBefore = (run: ProtocolRun, frame: number): number =>
+const faultsBefore = (run: ProtocolRun, frame: number): number =>
   entriesOf(run, 'crash', 'restart', 'partition', 'heal').filter((fault) => fault.frame < frame).length;
 
 /** Groups the items with the same key that follow each other closely, with no fault between them. */
@@ -56,7 +54,7 @@ export function burstsOf<Item extends { readonly frame: number }>(
   for (const item of items) {
     const index = bursts.findLastIndex(
       ({ first }) =>
-        run.frameAt(item.frame).atMs - run.frameAt(first.frame).atMs < BURST_MS &&
+        elapsedMs(run, first.frame, item.frame) < BURST_MS &&
         keyOf(first) === keyOf(item) &&
         faultsBefore(run, first.frame) === faultsBefore(run, item.frame),
     );

@@ -1,8 +1,9 @@
 /** Tells the runs of the small protocols. Each protocol describes its own nodes, steps and ending. */
 import type { NodeFrame, ProtocolRun, ProtocolScenario } from '#simulator/player/protocol-run.js';
 import { type Fault, findFaults } from '#simulator/player/story/faults.js';
-import { condense, entriesOf, isCut, type Moment } from '#simulator/player/story/moment.js';
-import type { Caption, Card, Link, Scene, Story } from '#simulator/player/story/story.js';
+import { condense, entriesOf, type Moment } from '#simulator/player/story/moment.js';
+import { clusterAt } from '#simulator/player/story/protocol/majority.js';
+import type { Caption, Card, Scene, Story } from '#simulator/player/story/story.js';
 import { type StoryPlan, tellStory } from '#simulator/player/story/tell-story.js';
 
 export interface ProtocolPlan extends Pick<StoryPlan<ProtocolRun>, 'question' | 'opening' | 'start'> {
@@ -36,7 +37,7 @@ export function tellProtocol(run: ProtocolRun, plan: ProtocolPlan): Story {
 }
 
 function momentsOf(run: ProtocolRun, plan: ProtocolPlan): Moment[] {
-  const links = linksAt(run, -1).map(({ from, to }) => [from, to] as const);
+  const { links } = clusterAt(run.frameAt(-1));
   const faults = findFaults(run, links).map((fault) => ({ ...fault, why: plan.explainFault(run, fault) }));
   const steps: Moment[] = [];
   for (const moment of [...plan.moments(run), ...faults].sort((a, b) => a.frame - b.frame)) {
@@ -88,15 +89,5 @@ function sceneAt(run: ProtocolRun, plan: ProtocolPlan, frame: number): Scene {
       ...(node.isRunning ? {} : { state: 'down', status: 'down' }),
     }),
   );
-  return { cards: [...cards, ...(plan.clients?.(run, frame) ?? [])], links: linksAt(run, frame) };
-}
-
-function linksAt(run: ProtocolRun, index: number): Link[] {
-  const frame = run.frameAt(index);
-  return frame.nodes.flatMap((a, position) =>
-    frame.nodes.slice(position + 1).map((b): Link => {
-      const state = isCut(frame, a.name, b.name) ? 'cut' : a.isRunning && b.isRunning ? 'connected' : 'idle';
-      return { from: a.name, to: b.name, state };
-    }),
-  );
+  return { cards: [...cards, ...(plan.clients?.(run, frame) ?? [])], links: clusterAt(run.frameAt(frame)).links };
 }

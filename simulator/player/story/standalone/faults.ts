@@ -9,7 +9,7 @@ import { sessionsAt } from '#simulator/player/story/standalone/sessions.js';
 export function faults(run: ScenarioRun): Moment[] {
   const found = findFaults(
     run,
-    run.scenario.clients.map((client) => [client, SERVER]),
+    run.scenario.clients.map((from) => ({ from, to: SERVER })),
   );
   const all = [...found.map((fault) => explain(run, fault)), ...brokenConnections(run)];
   // A script partitions a client just before another fault, so that no reset reaches the other side.

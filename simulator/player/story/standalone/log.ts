@@ -6,7 +6,7 @@ import { memoryRows, type Picture } from '#simulator/player/story/standalone/sce
 import type { Caption, Row } from '#simulator/player/story/story.js';
 
 /** @param label names the transaction: `batch=200`, `create leader` */
-export const loggedAt = (run: ScenarioRun, label: string, index: number) =>
+const loggedAt = (run: ScenarioRun, label: string, index: number) =>
   run.frameAt(index).log.findLast((transaction) => transaction.label === label);
 
 /** The server's memory, and below it one transaction in its log. */

@@ -1,11 +1,9 @@
-/** Tells the runs of a standalone server. */
-import { captionEntry } from '#simulator/player/captions/captions.js';
 import { byCount, formatDuration, listNames } from '#simulator/player/captions/phrases.js';
 import { WATCH_STEP } from '#simulator/player/operation-parser.js';
 import type { Scenario } from '#simulator/player/scenario.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
-import { interruptedCalls, narration, readerCalls } from '#simulator/player/story/clients.js';
-import { entriesOf, type Moment } from '#simulator/player/story/moment.js';
+import { firstLoggedFailure, interruptedCalls, narration, readerCalls } from '#simulator/player/story/clients.js';
+import type { Moment } from '#simulator/player/story/moment.js';
 import { faults } from '#simulator/player/story/standalone/faults.js';
 import { answerTo, notifications, SERVER, typedCall } from '#simulator/player/story/standalone/requests.js';
 import { sceneOf } from '#simulator/player/story/standalone/scene.js';
@@ -51,17 +49,8 @@ function upsets(run: ScenarioRun): Moment[] {
     ...unheardCloses(run),
     ...notifications(run).filter(isForReader),
     ...connectionChanges(run).filter((moment) => !isToldByError(moment)),
-    ...firstLoggedError(run),
+    ...firstLoggedFailure(run, 'log error'),
   ];
-}
-
-function firstLoggedError(run: ScenarioRun): Moment[] {
-  return entriesOf(run, 'log')
-    .filter(({ entry }) => entry.text.startsWith('log error'))
-    .slice(0, 1)
-    .map(({ entry, entryIndex, frame }) => {
-      return { kind: 'failure', frame, entryIndex, focus: [entry.machine], what: captionEntry(entry), why: '' };
-    });
 }
 
 function finalState(run: ScenarioRun): FinalState {

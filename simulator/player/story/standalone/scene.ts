@@ -4,7 +4,7 @@ import { formatDuration } from '#simulator/player/captions/phrases.js';
 import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { baseName } from '#simulator/player/short-names.js';
 import { exchangeOf, znodeRows } from '#simulator/player/story/clients.js';
-import { entriesOf, isCut } from '#simulator/player/story/moment.js';
+import { entriesOf, linkAt } from '#simulator/player/story/moment.js';
 import { packetsLike, SERVER, settledFrame } from '#simulator/player/story/standalone/requests.js';
 import { isInTouch, sessionsAt } from '#simulator/player/story/standalone/sessions.js';
 import type { Card, Link, Row, Scene } from '#simulator/player/story/story.js';
@@ -60,9 +60,8 @@ function linkOf(run: ScenarioRun, client: string, index: number): Link {
   const isBroken = entriesOf(run, 'break').some(
     (fault) => fault.frame === index && [fault.entry.machine, fault.entry.to].includes(client),
   );
-  const isConnected = isInTouch(run, client, index);
-  const state = isBroken || isCut(frame, client, SERVER) ? 'cut' : isConnected ? 'connected' : 'idle';
-  return { from: client, to: SERVER, state };
+  const link = linkAt(frame, client, SERVER, isInTouch(run, client, index));
+  return isBroken ? { ...link, state: 'cut' } : link;
 }
 
 function clientStatus(run: ScenarioRun, client: string, index: number, picture: Picture): Status {

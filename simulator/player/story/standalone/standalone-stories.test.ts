@@ -124,11 +124,9 @@ test.each([
   ['session-expires-takes-ephemerals', 11, 'disconnected 4 s before its session expired'],
   ['outstanding-write', 7, 'w2 got NodeExists. w3 saw no leader at first'],
   ['fuzzy-snapshot', 7, '40 + 60 = 100 orders'],
-])('%s ends on its point, and stays true when the reader interferes', async (name, seed, point) => {
-  const { steps } = await checker.checkDefault(subjectOf(name), seed);
-  expect(steps.at(-1)?.what).toContain(point);
-  await checker.checkVariations(subjectOf(name), name === 'fuzzy-snapshot' ? 1 : 4);
-});
+])('%s ends on its point, and stays true when the reader interferes', (name, seed, point) =>
+  checker.checkScenario(subjectOf(name), seed, point, name === 'fuzzy-snapshot' ? 1 : 4),
+);
 
 test.each([
   ['crash-loses-unsynced-write', { forceSync: 'yes' }, 'its write has survived'],
