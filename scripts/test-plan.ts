@@ -13,6 +13,8 @@ export interface PlanOptions {
   readonly skipPortable?: boolean;
   /** Substrings of the paths of the only test files to run. */
   readonly filters?: readonly string[];
+  /** Rewrites the figures and snapshots that differ. */
+  readonly update?: boolean;
   readonly peersAreRequired?: boolean;
 }
 
@@ -33,7 +35,9 @@ export function selectPlan(options: PlanOptions): TestPlan {
     (part) => (only?.includes(part.name) ?? runsByDefault(part)) && !skip.includes(part.name),
   );
   const projectFlags = options.skipPortable ? ['--project=!shared'] : [];
-  return { ...plan, parts: withArguments(parts, VITEST, [...projectFlags, ...filters]) };
+  // Vitest would take a filter after a bare `--update` for its value.
+  const updateFlags = options.update ? ['--update=all'] : [];
+  return { ...plan, parts: withArguments(parts, VITEST, [...projectFlags, ...updateFlags, ...filters]) };
 }
 
 function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, hasNamedParts: boolean): TestPlan {

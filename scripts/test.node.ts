@@ -25,6 +25,7 @@ const program = new Command('npm test --')
   .option('--skip-portable', 'leave out the test files that use no real sockets, timers or processes')
   .option('--all', 'run every test of the product, as npm run test:all does')
   .option('--exhaustive', 'also test the checks themselves, as npm run test:exhaustive does')
+  .option('-u, --update', "update the pages' figures and the snapshots instead of failing when they differ")
   .option('--seed <seed>', 'run the property tests with another seed: an integer, or "random"', parseSeed)
   .addHelpText(
     'after',

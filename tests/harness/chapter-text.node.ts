@@ -1,8 +1,28 @@
-/** Reads a page's text, so that a `figures.test.ts` can compare the figures with the code's behavior. */
+/**
+ * Compares the figures in a page with the results of a run. `npm test -- figures --update` writes the results into the
+ * pages instead. It changes only figures, so read the diff and check that the prose around them still holds.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { expect } from 'vitest';
 import { chaptersDirectory } from '#tests/harness/facts.node.js';
+import {
+  cellsOf,
+  type Figure,
+  FigureError,
+  type FigureRow,
+  type FigureValue,
+  fenceFigure,
+  lineNumberAt,
+  sentenceFigure,
+  tableFigure,
+  wrappedFenceFigure,
+} from '#tests/harness/page-figures.js';
+import { rewriteFile } from '#tests/harness/rewrite-file.node.js';
 
+const UPDATE_COMMAND = 'npm test -- figures --update';
+
+/** The page as it was when it was opened. */
 export interface PageText {
   /** The file verbatim, for matching code blocks. */
   readonly source: string;
@@ -16,11 +36,66 @@ export interface PageText {
   answerTo(phrase: string): string | undefined;
 }
 
+/** Assertions that Vitest's `--update` turns into edits. In both modes, the figure must occur exactly once. */
+export interface PageFigures {
+  /** A template tag. The literal text locates a sentence, however it is wrapped, and the values are its figures. */
+  says(literals: TemplateStringsArray, ...values: FigureValue[]): void;
+  /** Asserts the body of the table with this header line. `null` stands for a handwritten cell. */
+  hasTable(header: string, rows: readonly FigureRow[]): void;
+  /** Asserts the lines of the `text` code block that follows the phrase. */
+  hasFence(phrase: string, lines: readonly FigureValue[]): void;
+  /** Like `hasFence`, but ignores how the page wraps and indents the lines. */
+  hasWrappedFence(phrase: string, lines: readonly FigureValue[]): void;
+}
+
+export type Page = PageText & PageFigures;
+
 /** @param folder such as `17-leader` */
-export const chapterText = (folder: string): PageText => pageText(join(chaptersDirectory, folder, 'index.mdx'));
+export const chapterText = (folder: string): Page => pageAt(join(chaptersDirectory, folder, 'index.mdx'));
 
 /** @param page a path in site/, such as `operations/limits.md` */
-export const siteText = (page: string): PageText => pageText(join(chaptersDirectory, '../site', page));
+export const siteText = (page: string): Page => pageAt(join(chaptersDirectory, '../site', page));
+
+export function pageAt(path: string, isUpdating: () => boolean = isUpdatingSnapshots): Page {
+  const assertFigure = (locate: (page: string) => Figure): void => {
+    const page = readFileSync(path, 'utf8');
+    const { start, current, updated } = locateIn(path, page, locate);
+    if (current === updated) return;
+    if (!isUpdating()) {
+      const place = `${path}:${lineNumberAt(page, start)}`;
+      expect(updated, `${place} differs from the run. To update it, run "${UPDATE_COMMAND}"`).toBe(current);
+    }
+    // Another test file may have changed the page in the meantime, so locate the figure again under the lock.
+    rewriteFile(path, (latest) => {
+      const figure = locateIn(path, latest, locate);
+      const rewritten =
+        latest.slice(0, figure.start) + figure.updated + latest.slice(figure.start + figure.current.length);
+      if (locateIn(path, rewritten, locate).current === figure.updated) return rewritten;
+      throw new FigureError(
+        `${path}: cannot write "${figure.updated}", because a value contains the text that ends it.`,
+      );
+    });
+  };
+  return {
+    ...pageText(path),
+    says: (literals, ...values) => assertFigure((page) => sentenceFigure(page, literals, values)),
+    hasTable: (header, rows) => assertFigure((page) => tableFigure(page, header, rows)),
+    hasFence: (phrase, lines) => assertFigure((page) => fenceFigure(page, phrase, lines)),
+    hasWrappedFence: (phrase, lines) => assertFigure((page) => wrappedFenceFigure(page, phrase, lines)),
+  };
+}
+
+function isUpdatingSnapshots(): boolean {
+  return expect.getState().snapshotState?.snapshotUpdateState === 'all';
+}
+
+function locateIn(path: string, page: string, locate: (page: string) => Figure): Figure {
+  try {
+    return locate(page);
+  } catch (error) {
+    throw error instanceof FigureError ? new FigureError(`${path}: ${error.message}.`) : error;
+  }
+}
 
 function pageText(path: string): PageText {
   const source = readFileSync(path, 'utf8');
@@ -38,12 +113,7 @@ function pageText(path: string): PageText {
       const start = lines.indexOf(header);
       if (start < 0) throw new Error(`${path} has no table with the header ${header}`);
       const end = lines.findIndex((line, index) => index > start && !line.startsWith('|'));
-      return lines.slice(start + 2, end).map((line) =>
-        line
-          .slice(1, -1)
-          .split('|')
-          .map((cell) => cell.trim()),
-      );
+      return lines.slice(start + 2, end).map(cellsOf);
     },
     fenceAfter: (phrase, language = 'text') =>
       new RegExp(`\`\`\`${language}\\n([\\s\\S]*?)\\n\`\`\``).exec(sliceFrom(source, phrase))?.[1]?.split('\n') ?? [],

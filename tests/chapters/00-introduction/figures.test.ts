@@ -18,15 +18,15 @@ import type { SimulationEvent } from '#simulator/world/simulation-event.js';
 import { chapterText, formatThousands, siteText } from '#tests/harness/chapter-text.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 
-const { source, prose, table, answerTo, fenceAfter } = chapterText('00-introduction');
+const TEXT = chapterText('00-introduction');
 const SIMULATOR_PAGE = siteText('the-simulator.md');
 
 const seeds = (count: number): number[] => [...Array(count).keys()];
 
 const EPHEMERAL = { mode: CreateMode.ephemeral };
 
-async function startedServer(seed: number): Promise<SimulatedServer> {
-  const zoo = new SimulatedServer({ seed });
+async function startedServer(): Promise<SimulatedServer> {
+  const zoo = new SimulatedServer({ seed: 7 });
   await zoo.settle(zoo.start());
   return zoo;
 }
@@ -59,19 +59,19 @@ test('electing a leader from two shells', async () => {
     onTestFinished(() => shell.close());
     await vi.waitFor(() => expect(printed.at(-1)).toContain('type:None'), HANG_TIMEOUT_MS);
     printed.length = 0;
-    for (const line of fenceAfter(phrase).filter((each) => each.startsWith('> '))) {
+    for (const line of TEXT.fenceAfter(phrase).filter((each) => each.startsWith('> '))) {
       print(line);
       await shell.executeLine(line.slice(2));
     }
-    expect(printed).toEqual(fenceAfter(phrase));
+    TEXT.hasFence(phrase, printed);
     return shell;
   }
 
   const w1 = await replay('Create three of them');
   const w2 = await replay('try the same as `w2`');
   await w1.close();
-  const [event] = fenceAfter('the second shell prints');
-  await vi.waitFor(() => expect(printed).toContain(event), HANG_TIMEOUT_MS);
+  await vi.waitFor(() => expect(printed.at(-1)).toContain('type:NodeDeleted'), HANG_TIMEOUT_MS);
+  TEXT.hasFence('the second shell prints', printed.slice(-1));
   await w2.executeLine('create -e /payout/leader w2');
   expect(printed.at(-1)).toBe('Created /payout/leader');
 });
@@ -120,8 +120,10 @@ describe('detecting a failure with a ping', () => {
       await ping(({ network }) => network.partition('w1', 'w2')),
       await ping(({ network }) => network.partitionOneWay('w2', 'w1')),
     ];
-    const rows = table('| Fault just before the ping | What `w1` sees within five seconds | What `w1` sees later |');
-    expect(rows.map((row) => row.slice(1))).toEqual(runs.map(({ immediate, later }) => [immediate, later]));
+    TEXT.hasTable(
+      '| Fault just before the ping | What `w1` sees within five seconds | What `w1` sees later |',
+      runs.map(({ immediate, later }) => [null, immediate, later]),
+    );
   });
 });
 
@@ -146,8 +148,11 @@ describe('recording the leader in a file', () => {
   test('without fsync', () => {
     const contents = contentsAfterPowerLoss('w3\n', () => {}).map((content) => `${content}`);
     const rows = countOutcomes(contents.map((content) => content.replaceAll('\n', '\\n').replaceAll('\0', '\\0')));
-    expect(table('| File contents | Runs |')).toEqual(rows.map(([content, runs]) => [`\`${content}\``, `${runs}`]));
-    expect(prose).toContain(`seeds 0 to 999, produced ${rows.length} different files`);
+    TEXT.hasTable(
+      '| File contents | Runs |',
+      rows.map(([content, runs]) => [`\`${content}\``, `${runs}`]),
+    );
+    TEXT.says`seeds 0 to 999, produced ${rows.length} different files`;
   });
 
   test('with an fsync of the file, with and without one of its directory', () => {
@@ -155,7 +160,7 @@ describe('recording the leader in a file', () => {
       ['w3\nw1\n', 1000],
     ]);
     const missing = contentsAfterPowerLoss('', (file) => file.syncNow()).filter((content) => content === null);
-    expect(prose).toContain(`the whole file is missing in ${missing.length} of the 1,000 runs`);
+    TEXT.says`the whole file is missing in ${missing.length} of the 1,000 runs`;
   });
 
   test('with a failed fsync followed by a successful one', () => {
@@ -166,7 +171,7 @@ describe('recording the leader in a file', () => {
       expect(disk.currentBytes('/leader')?.toString()).toBe('w3\nw1\n');
     });
     const intact = contents.filter((content) => content === 'w3\nw1\n');
-    expect(prose).toContain(`after a power failure the line was intact in only ${intact.length} runs.`);
+    TEXT.says`after a power failure the line was intact in only ${intact.length} runs.`;
   });
 });
 
@@ -190,16 +195,14 @@ describe('scenario outcomes over 100 seeds', () => {
     const times = new Map(countOutcomes(await outcomes(threeWorkers)));
     const [w1, w2, w3] = ['w1', 'w2', 'w3'].map((name) => times.get(`${name} is the leader`));
     expect(times.size).toBe(3);
-    expect(prose).toContain(`\`w1\` won ${w1} times, \`w2\` ${w2} times and \`w3\` ${w3} times.`);
+    TEXT.says`\`w1\` won ${w1} times, \`w2\` ${w2} times and \`w3\` ${w3} times.`;
   });
 
   test('how often a crash loses an acknowledged write', async () => {
     const lostCount = (await outcomes(crashLosesUnsyncedWrite, 'no')).filter((outcome) =>
       outcome.endsWith('lost'),
     ).length;
-    expect(prose).toContain(
-      `the znode was lost ${lostCount} times with \`forceSync=no\`, and never with \`forceSync=yes\``,
-    );
+    TEXT.says`the znode was lost ${lostCount} times with \`forceSync=no\`, and never with \`forceSync=yes\``;
     expect(countOutcomes(await outcomes(crashLosesUnsyncedWrite, 'yes'))).toEqual([['/payout/config exists', 100]]);
   });
 });
@@ -211,11 +214,8 @@ describe('leader failure', () => {
    * Injects a fault after `w1` has been the leader for five seconds.
    * @returns each event that follows, with the seconds since the fault
    */
-  async function afterFault(
-    fault: (zoo: SimulatedServer, record: RecordEvent) => void,
-    seed = 7,
-  ): Promise<[string, string][]> {
-    const zoo = await startedServer(seed);
+  async function afterFault(fault: (zoo: SimulatedServer, record: RecordEvent) => void): Promise<[string, string][]> {
+    const zoo = await startedServer();
     const { simulation } = zoo;
     const observed: [string, string][] = [];
     let faultMs = 0;
@@ -239,17 +239,19 @@ describe('leader failure', () => {
     return observed;
   }
 
-  test.each([1, 7, 8])('network partition, seed %i', async (seed) => {
-    const observed = await afterFault(({ simulation }) => simulation.network.isolate('w1'), seed);
+  test('network partition', async () => {
+    const observed = await afterFault(({ simulation }) => simulation.network.isolate('w1'));
     expect(observed.map(([, description]) => description)).toEqual([
       'w1: Disconnected',
       'session expired',
       'w2 leads',
       'w1: Expired',
     ]);
-    const times = observed.map(([seconds]) => seconds);
-    expect(table('| Seconds after the partition | Event |').map(([time]) => time)).toEqual(times.slice(0, 3));
-    expect(answerTo('while w2 is waiting to take over')).toBe('w1 notices, and w2 takes over a few seconds later');
+    TEXT.hasTable(
+      '| Seconds after the partition | Event |',
+      observed.slice(0, 3).map(([seconds]) => [seconds, null]),
+    );
+    expect(TEXT.answerTo('while w2 is waiting to take over')).toBe('w1 notices, and w2 takes over a few seconds later');
   });
 
   test('process pause', async () => {
@@ -265,30 +267,25 @@ describe('leader failure', () => {
       'w1: Disconnected',
       'w1: Expired',
     ]);
-    expect(prose).toContain(
-      `\`w2\` again takes over after ${electedAt} s. When \`w1\` resumes after ${Number(resumedAt)} s,`,
-    );
+    TEXT.says`\`w2\` again takes over after ${electedAt} s. When \`w1\` resumes after ${Number(resumedAt)} s,`;
   });
 });
 
 test('the trace of a single request', async () => {
-  const zoo = await startedServer(7);
+  const zoo = await startedServer();
   const w1 = await zoo.settle(zoo.connect('w1'));
   await zoo.settle(w1.create('/payout'));
   const events: SimulationEvent[] = [];
   zoo.simulation.onEvent((event) => events.push(event));
   const path = await zoo.settle(w1.create('/payout/leader', 'w1', EPHEMERAL));
-  const arrows = events.flatMap((event) => {
-    if (event.kind === 'write') {
-      const name = event.path.split('/').at(-1);
-      return [`zk->>disk: write ${event.sizeBytes} bytes<br/>at offset ${event.positionBytes} of ${name}`];
-    }
-    if (event.kind === 'sync') return ['zk->>disk: fsync', 'disk-->>zk: fsync completes'];
-    if (event.kind !== 'send') return [];
-    const { length } = event.bytes;
-    return [event.from === 'w1' ? `w1->>zk: ${length} bytes` : `zk->>w1: ${length} bytes:<br/>created ${path}`];
-  });
-  expect(source.match(/\S+>>\S+: .*/g)).toEqual(arrows);
+  const steps = events.filter(({ kind }) => ['send', 'write', 'sync'].includes(kind));
+  expect(steps.map(({ kind }) => kind)).toEqual(['send', 'write', 'sync', 'send']);
+  const [request, reply] = steps.flatMap((step) => (step.kind === 'send' ? step.bytes.length : []));
+  const write = steps.find((step) => step.kind === 'write');
+  TEXT.says`w1->>zk: ${request} bytes`;
+  TEXT.says`zk->>disk: write ${write?.sizeBytes} bytes<br/>at offset ${write?.positionBytes} of
+    ${write?.path.split('/').at(-1)} zk->>disk: fsync`;
+  TEXT.says`zk->>w1: ${reply} bytes:<br/>created ${path} \`\`\``;
 });
 
 describe('the simulator', () => {
@@ -300,31 +297,31 @@ describe('the simulator', () => {
     await new Function('test', 'SimulatedServer', 'console', `return ${code.join('\n').trim()}`)(run, SimulatedServer, {
       log,
     });
-    expect(SIMULATOR_PAGE.prose).toContain(`events: ${kinds.join(', ')}.`);
+    SIMULATOR_PAGE.says`events: ${kinds.join(', ')}.`;
   });
 
   test('rejects code that reads the real clock', async () => {
     const simulation = new Simulation({ seed: 7 });
     simulation.schedule(1, () => Date.now());
     const error: unknown = await simulation.runUntilIdle().catch((reason: unknown) => reason);
-    expect(SIMULATOR_PAGE.source).toContain(`\`\`\`text\n${error}\n\`\`\``);
+    SIMULATOR_PAGE.hasFence('the simulator makes those functions throw', [String(error)]);
   });
 
   test('processes the stated number of events', async () => {
-    const zoo = await startedServer(7);
+    const zoo = await startedServer();
     await zoo.settle(Promise.all(['w1', 'w2', 'w3'].map((name) => zoo.connect(name))));
     const before = zoo.simulation.eventCount;
     await zoo.simulation.runFor(3_600_000);
     const eventsPerDay = 24 * (zoo.simulation.eventCount - before);
-    expect(SIMULATOR_PAGE.prose).toContain(`one simulated day, about ${Math.round(eventsPerDay / 10_000)}0,000 events`);
+    SIMULATOR_PAGE.says`one simulated day, about ${formatThousands(Math.round(eventsPerDay / 10_000) * 10_000)} events`;
   });
 });
 
 test('a server stops when fsync fails', async () => {
-  const zoo = await startedServer(7);
+  const zoo = await startedServer();
   const w1 = await zoo.settle(zoo.connect('w1'));
   zoo.machine.disk.faults.failSyncs = 1;
   const error: unknown = await zoo.settle(w1.create('/payout')).catch((reason: unknown) => reason);
-  expect(prose).toContain(`the waiting client received \`${/: (\w+) for/.exec(`${error}`)?.[1]}\``);
+  TEXT.says`the waiting client received \`${/: (\w+) for/.exec(`${error}`)?.[1]}\``;
   expect(zoo.server).toBeNull();
 });

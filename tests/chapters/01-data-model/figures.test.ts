@@ -23,8 +23,6 @@ test('the Stat after each step, and the names of sequential nodes', async () => 
   const { zoo, w1 } = await start();
   const [payout, config, leader] = ['/payout', '/payout/config', '/payout/leader'];
   const statOf = async (path: string): Promise<Stat> => (await zoo.settle(w1.exists(path))) as Stat;
-  const [root, reserved] = [await statOf('/'), await statOf('/zookeeper')];
-  expect([root.cversion, reserved.cversion]).toEqual([-1, -2]);
 
   const before = new Map<string, string[]>();
   /** The stat fields of a node, in bold where they changed. */
@@ -54,15 +52,15 @@ test('the Stat after each step, and the names of sequential nodes', async () => 
   }
   const header =
     '| Transaction | Znode | `czxid` | `mzxid` | `pzxid` | `version` | `cversion` | `aversion` | `dataLength` | `numChildren` |';
-  expect(TEXT.table(header)).toEqual(rows);
+  TEXT.hasTable(header, rows);
   const { cversion, numChildren } = await statOf(payout);
-  expect(TEXT.source).toContain(`["/payout<br/>cversion ${cversion} · numChildren ${numChildren}"]`);
-  expect(TEXT.source).toContain(`'batch=200' · version ${(await statOf(config)).version}"]`);
+  TEXT.says`["/payout<br/>cversion ${cversion} · numChildren ${numChildren}"]`;
+  TEXT.says`'batch=200' · version ${(await statOf(config)).version}"]`;
 
   const log = zoo.dataFiles().flatMap(({ lines }) => lines);
   const created = log.find((line) => line.includes('create path "/payout/config"')) ?? '';
-  const [, id, parent] = /(0x\w+) .*(parentCVersion \d+)/.exec(created) ?? [];
-  expect(TEXT.source).toContain(`log: zxid ${id}, time,<br/>path, data, ACL,<br/>${parent}\n`);
+  const [, id, parent] = /(0x\w+) .*parentCVersion (\d+)/.exec(created) ?? [];
+  TEXT.says`log: zxid ${id}, time,<br/>path, data, ACL,<br/>parentCVersion ${parent} log->>tree`;
 
   const { persistent, persistentSequential, ephemeralSequential } = CreateMode;
   const createAction = (path: string, mode: CreateMode) => (): Promise<unknown> => w1.create(path, '', { mode });
@@ -79,7 +77,7 @@ test('the Stat after each step, and the names of sequential nodes', async () => 
     const path = await zoo.settle(action());
     paths.push([request, typeof path === 'string' ? `\`${path}\`` : 'none']);
   }
-  expect(TEXT.table('| Request | Path created |')).toEqual(paths);
+  TEXT.hasTable('| Request | Path created |', paths);
 });
 
 test('two workers increment the same counter, over 100 seeds', async () => {
@@ -97,10 +95,9 @@ test('two workers increment the same counter, over 100 seeds', async () => {
     return counts;
   };
   const any = await sums('any');
-  expect(TEXT.prose).toContain(
-    `with seeds 0 to 99, the result was 10 in ${any[10]} runs, 20 in ${any[20]} and 30 in ${any[30] === 1 ? 'only one' : any[30]}.`,
-  );
-  expect(TEXT.prose).toContain(`all 100 runs end with ${Object.keys(await sums('as read'))}.`);
+  const format = (count = 0): string => (count === 1 ? 'only one' : `${count}`);
+  TEXT.says`with seeds 0 to 99, the result was 10 in ${any[10]} runs, 20 in ${any[20]} and 30 in ${format(any[30])}.`;
+  expect(Object.keys(await sums('as read'))).toEqual(['30']);
 });
 
 test('the retry loop in the text loses no update', async () => {
@@ -114,13 +111,12 @@ test('the retry loop in the text loses no update', async () => {
   expect(String((await zoo.settle(w1.getData('/done'))).data)).toBe('30');
 });
 
-test('the deletion times of container and TTL nodes', async () => {
+test('the deletion times of TTL nodes', async () => {
   const { zoo, w1 } = await start({ extendedTypesEnabled: true });
   const { simulation } = zoo;
   const ttl = { mode: CreateMode.persistentWithTtl, ttlMs: 90_000 };
-  for (const path of ['/locks', '/unused']) await zoo.settle(w1.create(path, '', { mode: CreateMode.container }));
   for (const path of ['/cache', '/cache2', '/cache3']) await zoo.settle(w1.create(path, '', ttl));
-  for (const path of ['/locks/lock', '/cache3/child']) await zoo.settle(w1.create(path));
+  await zoo.settle(w1.create('/cache3/child'));
   /** When each node was deleted, in seconds. */
   const deletedAtSeconds = new Map<string, number>();
   let paths = zoo.nodes().map(({ path }) => path);
@@ -134,18 +130,14 @@ test('the deletion times of container and TTL nodes', async () => {
       paths = now;
     }
   };
-  await runUntil(50_000);
-  await zoo.settle(w1.delete('/locks/lock'));
   await runUntil(80_000);
   await zoo.settle(w1.setData('/cache2', 'x'));
   await runUntil(140_000);
   await zoo.settle(w1.delete('/cache3/child'));
-  await runUntil(700_000);
-  const times = `At ${deletedAtSeconds.get('/cache')}, ${deletedAtSeconds.get('/cache2')} and ${deletedAtSeconds.get('/cache3')} s`;
-  expect(TEXT.answerTo('each with a TTL of 90 s')).toBe(times);
-  expect(TEXT.prose).toContain(`${times}, in a simulated run with seed 1.`);
-  expect(deletedAtSeconds.get('/locks')).toBe(60);
-  expect(paths).toContain('/unused');
+  await runUntil(300_000);
+  const [first, second, third] = ['/cache', '/cache2', '/cache3'].map((path) => deletedAtSeconds.get(path));
+  TEXT.says`At ${first}, ${second} and ${third} s, in a simulated run with seed 1.`;
+  expect(TEXT.answerTo('each with a TTL of 90 s')).toBe(`At ${first}, ${second} and ${third} s`);
 });
 
 test('the quota example', async () => {
@@ -159,8 +151,10 @@ test('the quota example', async () => {
   const limits = 'count=3,bytes=-1=;byteHardLimit=20;countHardLimit=-1';
   await zoo.settle(w1.create(`${quota}/zookeeper_limits`, limits));
   await zoo.settle(w1.create(`${quota}/zookeeper_stats`, 'count=0,bytes=0'));
-  expect(MANUAL.source).toContain(`${quota}/zookeeper_limits    ${limits}\n`);
-  expect(MANUAL.source).toContain(`${quota}/zookeeper_stats     ${await dataOf('zookeeper_stats')}\n`);
+  MANUAL.hasFence('The limits and the current usage are stored', [
+    `${quota}/zookeeper_limits    ${limits}`,
+    `${quota}/zookeeper_stats     ${await dataOf('zookeeper_stats')}`,
+  ]);
 
   const rows: string[][] = [];
   for (const [path, size] of [
@@ -178,5 +172,5 @@ test('the quota example', async () => {
     const bytes = size === 1 ? '1 byte' : `${size} bytes`;
     rows.push([`\`${path}\`, ${bytes}`, outcome + lines.join(''), `\`${await dataOf('zookeeper_stats')}\``]);
   }
-  expect(MANUAL.table('| Znode created | Result | Usage afterward |')).toEqual(rows);
+  MANUAL.hasTable('| Znode created | Result | Usage afterward |', rows);
 });

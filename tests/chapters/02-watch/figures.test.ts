@@ -73,7 +73,7 @@ test('the table of which change triggers which watch', async () => {
       row.push(notSet.has(name) ? "(can't be set)" : events.join().replace(` ${leader}/x`, ' `x`'));
     }
   }
-  expect(TEXT.table('| Watch | create | setData | setACL | create a child `x` | delete `x` | delete |')).toEqual(rows);
+  TEXT.hasTable('| Watch | create | setData | setACL | create a child `x` | delete `x` | delete |', rows);
 });
 
 /**
@@ -105,20 +105,17 @@ test('rereading after each event with a one-shot watch', async () => {
   const runs = await hundredRuns('one-shot');
   const counts = new Map<number, number>();
   for (const { events } of runs) counts.set(events, (counts.get(events) ?? 0) + 1);
-  const [most = [], ...others] = [...counts].sort(([, a], [, b]) => b - a);
+  const [[mostEvents, mostRuns] = [], ...others] = [...counts].sort(([, a], [, b]) => b - a);
   const last = new Set(runs.map(({ read }) => read.at(-1)));
-  expect(TEXT.prose).toContain(
-    `received ${most.join(' events in ')} runs, ${others.map((each) => each.join(' in ')).join(', and ')}. ` +
-      `The last value was ${[...last].join(' or ')} in every run.`,
-  );
+  TEXT.says`received ${mostEvents} events in ${mostRuns} runs,
+    ${others.map((each) => each.join(' in ')).join(', and ')}.
+    The last value was ${[...last].join(' or ')} in every run.`;
+  const { events = 0, read = [] } = runs[7] ?? {};
+  const times = ['never', 'once', 'twice', 'three times'][events];
+  TEXT.says`With seed 7, it was notified ${times}, and read ${read.join(', ').replace(/, (\d+)$/, ' and $1')}.`;
   const range = `${Math.min(...counts.keys())} to ${Math.max(...counts.keys())}`;
   expect(TEXT.answerTo('w2 has read it with a one-shot watch')).toBe(
     `${range} events, and the last value is always ${[...last]}`,
-  );
-  const { events = 0, read = [] } = runs[7] ?? {};
-  const times = ['never', 'once', 'twice', 'three times'][events];
-  expect(TEXT.prose).toContain(
-    `With seed 7, it was notified ${times}, and read ${read.join(', ').replace(/, (\d+)$/, ' and $1')}.`,
   );
 });
 
@@ -126,8 +123,8 @@ test('rereading after each event with a persistent watch', async () => {
   const runs = await hundredRuns('persistent');
   const { events = 0, read = [] } = runs[7] ?? {};
   expect(runs.every((run) => run.events === events)).toBe(true);
-  expect(TEXT.prose).toContain(`With a persistent watch, \`w2\` received ${events} events in each of 100 runs`);
-  expect(TEXT.prose).toContain(`with seed 7 it read ${read.join(', ')}, because`);
+  TEXT.says`With a persistent watch, \`w2\` received ${events} events in each of 100 runs`;
+  TEXT.says`with seed 7 it read ${read.join(', ')}, because`;
 });
 
 type Subscribe = (client: ZooKeeper, apply: (value: string) => void) => Promise<void>;
@@ -198,14 +195,10 @@ test('the events that a client receives when it reconnects', async () => {
   await zoo.simulation.runUntil(() => packets(zoo, from, 'w2').some(({ text }) => text.includes('setWatches2 ok')));
 
   const lines = packets(zoo, from, 'w2').map(({ text }) => text);
-  const handshake = lines
-    .slice(0, 3)
-    .join('\n')
-    .replace(' child ', `\n${' '.repeat(12)}child `);
-  expect(TEXT.source).toContain(`\`\`\`text\n${handshake}\n\`\`\``);
+  TEXT.hasWrappedFence('in this transcript from the simulator', lines.slice(0, 3));
   const events = eventsTo(zoo, 'w2', from);
   expect(lines.slice(3, -1)).toEqual(events.map((event) => `event Node${event}`));
-  expect(TEXT.prose).toContain(`sends ${NUMBERS[events.length]} events, followed by the reply to \`setWatches2\`.`);
+  TEXT.says`sends ${NUMBERS[events.length]} events, followed by the reply to \`setWatches2\`.`;
   const documentedEvents = TEXT.table(
     '| Watch | What happened during the disconnect | What the server finds | Result |',
   ).flatMap(([watched = '', , , consequence = '']) => {
@@ -241,9 +234,7 @@ async function herd(count: number): Promise<Record<'all' | 'event' | 'create' | 
 
 test('the herd effect when many clients watch the same node', async () => {
   const { all, event, create, exists } = await herd(100);
-  expect(TEXT.prose).toContain(
-    `The simulator counts ${all}: the delete and its reply, ${event} events, ${create} creates and their replies, ` +
-      `and an \`exists\` and its reply for each of the ${exists} clients that lost.`,
-  );
-  expect(TEXT.prose).toContain(`Each of the ${exists} failed creates`);
+  TEXT.says`The simulator counts ${all}: the delete and its reply, ${event} events, ${create} creates and their replies,
+    and an \`exists\` and its reply for each of the ${exists} clients that lost.`;
+  TEXT.says`Each of the ${exists} failed creates`;
 });

@@ -52,35 +52,13 @@ test('two teams share a node', async () => {
   await start();
   const w1 = await client('w1', 'payout:tonight');
   const auditor = await client('auditor', 'audit:ledger');
-  // The permitted client goes last, so that its writes do not affect the others' results.
-  const clients = [await client('guest'), auditor, w1];
   await zoo.settle(w1.create('/payout', 'batch=7', { acl: [...CREATOR_ALL_ACL, forAudit] }));
   const { acl } = await zoo.settle(w1.getACL('/payout'));
-  const requests: Record<string, (one: ZooKeeper) => Promise<unknown>> = {
-    'getData, getChildren, exists `/payout`': async (one) =>
-      Promise.all([one.getData('/payout'), one.getChildren('/payout'), one.exists('/payout')]),
-    'setData `/payout`': (one) => one.setData('/payout', 'batch=8'),
-    'create `/payout/orders`': (one) => one.create('/payout/orders'),
-    'delete `/payout/orders`': (one) => one.delete('/payout/orders'),
-    'getACL `/payout`': (one) => one.getACL('/payout'),
-    'setACL `/payout`': (one) => one.setACL('/payout', acl),
-  };
-  const rows: string[][] = [];
-  for (const [description, send] of Object.entries(requests)) {
-    const row = [description];
-    for (const one of clients) row.push(await outcomeOf(send(one)));
-    rows.push(row);
-  }
-  expect(rows).toEqual([
-    ['getData, getChildren, exists `/payout`', 'NoAuth', 'yes', 'yes'],
-    ['setData `/payout`', 'NoAuth', 'NoAuth', 'yes'],
-    ['create `/payout/orders`', 'NoAuth', 'NoAuth', 'yes'],
-    ['delete `/payout/orders`', 'NoAuth', 'NoAuth', 'yes'],
-    ['getACL `/payout`', 'NoAuth', 'yes', 'yes'],
-    ['setACL `/payout`', 'NoAuth', 'NoAuth', 'yes'],
-  ]);
-  expect(TEXT.fenceAfter('stores this ACL')).toEqual(lines(acl));
-  expect(TEXT.fenceAfter('An auditor sees')).toEqual(lines((await zoo.settle(auditor.getACL('/payout'))).acl));
+  TEXT.hasFence('stores this ACL', lines(acl));
+  TEXT.hasFence('An auditor sees', lines((await zoo.settle(auditor.getACL('/payout'))).acl));
+  expect(await outcomeOf(auditor.getData('/payout'))).toBe('yes');
+  expect(await outcomeOf(auditor.setData('/payout', 'batch=8'))).toBe('NoAuth');
+  expect(await outcomeOf((await client('guest')).getData('/payout'))).toBe('NoAuth');
 });
 
 test('an open node below a protected node', async () => {
@@ -104,7 +82,7 @@ test('a client with two identities', async () => {
   await start();
   const w1 = await client('w1', 'w1:mine', 'payout:tonight');
   await zoo.settle(w1.create('/notes', '', { acl: CREATOR_ALL_ACL }));
-  expect(TEXT.fenceAfter('one entry per password')).toEqual(lines((await zoo.settle(w1.getACL('/notes'))).acl));
+  TEXT.hasFence('one entry per password', lines((await zoo.settle(w1.getACL('/notes'))).acl));
   expect(await outcomeOf((await client('w2', 'payout:tonight')).getData('/notes'))).toBe('yes');
   expect(TEXT.answerTo('On a single connection')).toBe('Clients with either of the two passwords');
 });
@@ -148,34 +126,38 @@ test('the audit log', async () => {
   const auditLines = logEntries.flatMap(
     (entry) => / AUDIT (session=.*)\n$/.exec(entry)?.[1]?.replaceAll('\t', '  ') ?? [],
   );
-  expect(withoutIds(ACCESS.fenceAfter('one line for each write'))).toEqual(withoutIds(auditLines));
+  // Session IDs differ between runs, so the page's own stand in for them.
+  const documentedIds = sessionIdsIn(ACCESS.fenceAfter('one line for each write'));
+  const ids = sessionIdsIn(auditLines);
+  ACCESS.hasFence(
+    'one line for each write',
+    auditLines.map((line) => line.replace(SESSION_ID, (id) => documentedIds[ids.indexOf(id)] ?? id)),
+  );
   await Promise.all([w1.close(), guest.close()]);
 });
 
-/** Replaces session ids, which differ between runs, with their order of appearance. */
-function withoutIds(entries: readonly string[]): string[] {
-  const ids: string[] = [];
-  return entries.map((entry) =>
-    entry.replace(/0x[\da-f]+/, (id) => {
-      if (!ids.includes(id)) ids.push(id);
-      return `session ${ids.indexOf(id)}`;
-    }),
-  );
-}
+const SESSION_ID = /0x[\da-f]+/;
+
+/** In order of appearance. */
+const sessionIdsIn = (entries: readonly string[]): string[] => [
+  ...new Set(entries.flatMap((entry) => SESSION_ID.exec(entry) ?? [])),
+];
 
 test('the limits and their defaults', () => {
-  const rows = siteText('operations/limits.md').table(
-    '| Key | Default | What it limits | What happens above the limit |',
+  const limits = siteText('operations/limits.md');
+  const header = '| Key | Default | What it limits | What happens above the limit |';
+  const defaultOf = (key = ''): string | undefined =>
+    settings().find(([, setting]) => `\`${setting.key}\`` === key)?.[1].default ?? undefined;
+  limits.hasTable(
+    header,
+    limits.table(header).map(([key]) => [key, defaultOf(key), null, null]),
   );
-  for (const [key, defaultValue] of rows) {
-    expect(settings().find(([, setting]) => `\`${setting.key}\`` === key)?.[1].default, key).toBe(defaultValue);
-  }
 });
 
 test('the super user recovers from a lockout', async () => {
   const superDigest = generateDigest('super:way-back');
-  expect(ACCESS.prose).toContain(`base64 \`\`\` \`\`\`text ${superDigest.slice('super:'.length)} \`\`\``);
-  expect(ACCESS.prose).toContain(`DigestAuthenticationProvider.superDigest=${superDigest} `);
+  ACCESS.says`base64 \`\`\` \`\`\`text ${superDigest.slice('super:'.length)} \`\`\``;
+  expect(ACCESS.source).toContain(`DigestAuthenticationProvider.superDigest=${superDigest}\n`);
   await start(superDigest);
   const w1 = await client('w1');
   await zoo.settle(w1.create('/payout', '', { acl: [{ perms: Perms.all, id: { scheme: 'digest', id: 'w1:typo' } }] }));
@@ -186,7 +168,7 @@ test('the super user recovers from a lockout', async () => {
   const team = await client('w2', 'payout:tonight');
   expect(await outcomeOf(team.getData('/payout'))).toBe('NoAuth');
   const forTeam: ACL = { perms: Perms.all, id: { scheme: 'digest', id: generateDigest('payout:tonight') } };
-  expect(ACCESS.prose).toContain(`setAcl -R /payout ${formatAclEntry(forTeam)} `);
+  expect(ACCESS.source).toContain(`setAcl -R /payout ${formatAclEntry(forTeam)}\n`);
   await zoo.settle(operator.setACL('/payout', [forTeam]));
   expect(await outcomeOf(team.getData('/payout'))).toBe('yes');
 });

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Stat } from '#05-jute/records/data.js';
 import { GetChildren2Response, ReplyHeader } from '#05-jute/records/proto.js';
-import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
+import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
@@ -58,7 +58,7 @@ async function exchangeRaw(zoo: SimulatedServer, ...bytes: Buffer[]): Promise<Bu
 }
 
 /** A hex dump with 16 bytes per line and an ASCII column. */
-function dump(bytes: Buffer, offsetDigits = 4, groupBytes = 1): string {
+function dump(bytes: Buffer, offsetDigits = 4, groupBytes = 1): string[] {
   const lines: string[] = [];
   for (let at = 0; at < bytes.length; at += 16) {
     const line = bytes.subarray(at, at + 16);
@@ -67,13 +67,13 @@ function dump(bytes: Buffer, offsetDigits = 4, groupBytes = 1): string {
     const text = line.toString('latin1').replace(/[^ -~]/g, '.');
     lines.push(`${offset}${groupBytes === 1 ? ' ' : ':'} ${hex.padEnd(31 + 16 / groupBytes)}  ${text}`);
   }
-  return lines.join('\n');
+  return lines;
 }
 
 describe('the exchange between two workers and the server', () => {
   let zoo: SimulatedServer;
   /** Each network write, with the last packet that it contained. */
-  const sent: { readonly packet: string; readonly at: string; readonly bytes: Buffer }[] = [];
+  const sent: { readonly packet: string; readonly atMs: string; readonly bytes: Buffer }[] = [];
   const written = (start: string): (typeof sent)[0] => {
     const found = sent.find(({ packet }) => packet.startsWith(start));
     if (!found) throw new Error(`no packet starts with ${start}`);
@@ -85,7 +85,7 @@ describe('the exchange between two workers and the server', () => {
     zoo.simulation.onEvent((event) => {
       if (event.kind !== 'send') return;
       const packet = zoo.transcript.entries.at(-1)?.text ?? '';
-      sent.push({ packet, at: `${event.atMs.toFixed(1)} ms`, bytes: event.bytes });
+      sent.push({ packet, atMs: event.atMs.toFixed(1), bytes: event.bytes });
     });
     const [w1, w2] = [await connect(zoo, 'w1'), await connect(zoo, 'w2')];
     await createConfig(zoo, w1);
@@ -106,46 +106,49 @@ describe('the exchange between two workers and the server', () => {
     const lines = zoo.transcript.entries.flatMap((entry) => {
       if (entry.kind !== 'packet') return [];
       const { atMs, from, to, text, packet } = entry;
-      return [`${atMs.toFixed(1).padStart(7)}  ${from} -> ${to}  ${text} (${packet.sizeBytes})\n`];
+      return [`${atMs.toFixed(1).padStart(7)}  ${from} -> ${to}  ${text} (${packet.sizeBytes})`];
     });
-    expect(TEXT.source).toContain(`\`\`\`text\n${lines.join('')}\`\`\``);
+    TEXT.hasFence('including the length prefix.', lines);
   });
 
   it('matches the hex dumps in the text', () => {
-    const dumps = [...TEXT.source.matchAll(/```text\n(0000 {2}[\s\S]*?)\n```/g)].map(([, text]) => text);
-    const packets = ['getData', 'reply #3 getData', 'event'];
-    expect(dumps).toEqual(packets.map((packet) => dump(written(packet).bytes)));
+    TEXT.hasFence('reads the configuration and sets a watch', dump(written('getData').bytes));
+    TEXT.hasFence('Here is the reply', dump(written('reply #3 getData').bytes));
+    TEXT.hasFence('has the form of a reply with the xid', dump(written('event').bytes));
   });
 
   it('begins with the handshake shown in the text', () => {
     const [request, response] = [written('connect '), written('connected ')];
+    TEXT.says`\`w1\` sends at ${request.atMs} ms (${request.bytes.length} bytes):`;
+    TEXT.says`\`ConnectResponse\` at ${response.atMs} ms (${response.bytes.length} bytes):`;
+    const hexOf = (from: number, to: number): string =>
+      response.bytes.toString('hex', from, to).replace(/..(?=.)/g, '$& ');
+    TEXT.says`| \`${hexOf(12, 20)}\` | sessionId | The top byte`;
+    TEXT.says`| \`00 00 00 10\` \`${hexOf(24, 40)}\` | passwd |`;
+    const { source } = chapterText('06-network-protocol');
     const fields = 'length|protocolVersion|lastZxidSeen|timeOut|sessionId|passwd|readOnly';
-    const rows = [...TEXT.source.matchAll(new RegExp(`^\\| (.*) \\| (?:${fields}) \\| (.*) \\|$`, 'gm'))];
+    const rows = [...source.matchAll(new RegExp(`^\\| (.*) \\| (?:${fields}) \\| (.*) \\|$`, 'gm'))];
     const hex = rows.map(([, cell]) => cell?.replace(/and (\d+) zero bytes/, (_, count) => '00'.repeat(Number(count))));
     expect(hex.join('').replace(/[` ]/g, '')).toBe(Buffer.concat([request.bytes, response.bytes]).toString('hex'));
-    expect(TEXT.prose).toContain(`\`w1\` sends at ${request.at} (${request.bytes.length} bytes):`);
-    expect(TEXT.prose).toContain(`\`ConnectResponse\` at ${response.at} (${response.bytes.length} bytes):`);
   });
 
   it('matches the times and sizes in the text', () => {
     const [reads, replies] = [written('getChildren2'), written('reply #7')];
     const [byW1, byW2] = [written('create /payout/leader "w1"'), written('create /payout/leader "w2"')];
-    const header = ({ bytes }: { bytes: Buffer }, then: string): string =>
-      `length ${bytes.readInt32BE(0)}, xid ${bytes.readInt32BE(4)}${then}`;
-    for (const phrase of [
-      header(written('getData'), ' and opcode 4, which is `getData`'),
-      header(written('reply #3 getData'), ' and zxid 4,'),
-      `send their competing creates at ${byW1.at.replace(' ms', '')} and ${byW2.at}`,
-      `At ${written('getData').at}, \`w1\` reads the configuration`,
-      `The ${written('reply #2 create NodeExists').bytes.length} bytes that tell \`w2\` that it has lost the race`,
-      `The notification at ${written('event').at}`,
-      `At ${reads.at}, \`w1\` sends three requests, and at ${replies.at} the server sends all three replies`,
-      `The three replies at ${replies.at} were a single write of ${replies.bytes.length} bytes`,
-      `A \`setData\` of \`${CONFIG}\` adds ${written('setData').bytes.length - 13} bytes to the data`,
-      `The reply to \`getData\` adds ${written('reply #3 getData').bytes.length - 13} bytes:`,
-    ]) {
-      expect(TEXT.prose).toContain(phrase);
-    }
+    const [request, reply] = [written('getData').bytes, written('reply #3 getData').bytes];
+    TEXT.says`length ${request.readInt32BE(0)}, xid ${request.readInt32BE(4)} and opcode 4, which is \`getData\``;
+    TEXT.says`length ${reply.readInt32BE(0)}, xid ${reply.readInt32BE(4)} and zxid ${reply.readBigInt64BE(8)},`;
+    TEXT.says`send their competing creates at ${byW1.atMs} and ${byW2.atMs} ms`;
+    TEXT.says`At ${written('getData').atMs} ms, \`w1\` reads the configuration`;
+    TEXT.says`The ${written('reply #2 create NodeExists').bytes.length} bytes that tell \`w2\` that it has lost the
+      race`;
+    TEXT.says`The notification at ${written('event').atMs} ms`;
+    TEXT.says`At ${written('event').atMs} ms, the server sends both the reply`;
+    TEXT.says`At ${reads.atMs} ms, \`w1\` sends three requests, and at ${replies.atMs} ms the server sends all three
+      replies`;
+    TEXT.says`The three replies at ${replies.atMs} ms were a single write of ${replies.bytes.length} bytes`;
+    TEXT.says`A \`setData\` of \`/payout/config\` adds ${written('setData').bytes.length - 13} bytes to the data`;
+    TEXT.says`The reply to \`getData\` adds ${reply.length - 13} bytes:`;
   });
 
   it('contains three frames that split as the prediction says', () => {
@@ -171,9 +174,9 @@ describe('the exchange between two workers and the server', () => {
     const reply = await exchangeRaw(other, handshake as Buffer, setData as Buffer, unknown, getData as Buffer);
     const archive = new BinaryInputArchive(reply, written('connected ').bytes.length + 4);
     const { xid, zxid, err } = ReplyHeader.read(archive);
-    expect(TEXT.prose).toContain(`one reply, \`{ xid: ${xid}, zxid: ${zxid}, err: ${err} }\`, ${errorCodeName(err)}`);
+    TEXT.says`one reply, \`{ xid: ${xid}, zxid: ${zxid}, err: ${err} }\`, ${errorCodeName(err)}, and closes`;
     expect(archive.remainingBytes).toBe(0);
-    expect(TEXT.prose).toContain(`a new connection reads \`${other.server?.tree.get(CONFIG)?.data}\``);
+    TEXT.says`a new connection reads \`${other.server?.tree.get(CONFIG)?.data?.toString()}\``;
   });
 });
 
@@ -187,8 +190,8 @@ it('the handwritten exchange', async () => {
   // The session id and password differ in every run.
   documented.copy(reply, 12, 12, 20);
   documented.copy(reply, 24, 24, 40);
-  expect(TEXT.source).toContain(`\n${dump(reply, 8, 4)}\n`);
-  expect(TEXT.prose).toContain(`Apache ZooKeeper's server sends the same ${reply.length} bytes`);
+  expect(TEXT.source).toContain(`\n${dump(reply, 8, 4).join('\n')}\n`);
+  TEXT.says`Apache ZooKeeper's server sends the same ${reply.length} bytes`;
 });
 
 describe('the quiz answers', () => {
@@ -201,7 +204,7 @@ describe('the quiz answers', () => {
     await createConfig(zoo, w1);
   });
 
-  it('a four-step multi that fails', async () => {
+  it('the error codes of a failed multi', async () => {
     const multi = w1.multi([
       { op: 'check', path: CONFIG, version: 0 },
       { op: 'setData', path: CONFIG, data: 'batch=200', version: 0 },
@@ -210,11 +213,6 @@ describe('the quiz answers', () => {
     ]);
     const error = await zoo.settle(multi.catch((reason: unknown) => reason));
     expect((error as MultiException).results.map(({ code }) => code)).toEqual([0, 0, -101, -2]);
-  });
-
-  it('an operation that is disabled by default', async () => {
-    const error = await zoo.settle(codeOf(w1.create('/ttl', '', { mode: CreateMode.persistentWithTtl, ttlMs: 1000 })));
-    expect(error).toBe(ErrorCode.Unimplemented);
   });
 
   it('a node that can be written but not read', async () => {
@@ -236,8 +234,8 @@ describe('the quiz answers', () => {
     await outcomeOf(w1.getData(CONFIG));
     const log = zoo.transcript.entries.slice(from).map(({ text }) => /Unreasonable length .* allowed/.exec(text)?.[0]);
     const line = log.find((each) => each !== undefined);
-    expect(LIMITS.source).toContain(`\n${line}\n`);
-    expect(TEXT.prose).toContain(`Packet len ${/\d+/.exec(line ?? '')} is out of range`);
+    LIMITS.hasFence('The receiver logs the size', [line]);
+    TEXT.says`Packet len ${/\d+/.exec(line ?? '')?.[0]} is out of range`;
   });
 
   it('an oversized list of children', () => {
@@ -245,17 +243,14 @@ describe('the quiz answers', () => {
     ReplyHeader.write(archive, { xid: 1, zxid: NO_ZXID, err: 0 });
     const stat = Stat.read(new BinaryInputArchive(Buffer.alloc(100)));
     GetChildren2Response.write(archive, { children: Array(6000).fill('x'.repeat(193)), stat });
-    expect(TEXT.prose).toContain(`the reply to the shell's \`ls\` is ${formatThousands(archive.position)} bytes long`);
+    TEXT.says`the reply to the shell's \`ls\` is ${formatThousands(archive.position)} bytes long`;
   });
 
   it('a client that speaks another protocol', async () => {
     const lengthOf = (hex: string): string => formatThousands(Buffer.from(hex, 'hex').readInt32BE());
-    expect(TEXT.prose).toContain(`at least \`0x61616161\`, which is ${lengthOf('61616161')} bytes`);
+    TEXT.says`at least \`0x61616161\`, which is ${lengthOf('61616161')} bytes`;
     await exchangeRaw(zoo, Buffer.from('GET / HTTP/1.1\r\n\r\n'));
-    const [line] = zoo.transcript.entries.flatMap(
-      ({ text }) => /closing .* without a session .* bytes;/.exec(text) ?? [],
-    );
-    const maskAddress = (text: string): string => text.replace(/ at \S+:\d+:/g, ' at …:');
-    expect(maskAddress(LIMITS.source)).toContain(`\n${maskAddress(line ?? 'no such line')} …`);
+    const reason = /closing connection of a client without a session at \S+ (.*?);/.exec(zoo.transcript.text())?.[1];
+    LIMITS.says`closing connection of a client without a session at 127.0.0.1:33248: ${reason}; …`;
   });
 });

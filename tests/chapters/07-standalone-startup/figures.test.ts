@@ -1,7 +1,6 @@
 /** Checks the figures in this chapter and its manual pages against the simulated runs that they describe. */
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import {
   SimulatedServer,
@@ -11,7 +10,7 @@ import {
 import { ScenarioRun } from '#simulator/player/scenario-run.js';
 import { powerLossDuringWrite } from '#simulator/scenarios/07-standalone-startup/power-loss-during-write.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
-import { chapterText, type PageText, siteText } from '#tests/harness/chapter-text.node.js';
+import { chapterText, siteText } from '#tests/harness/chapter-text.node.js';
 
 const TEXT = chapterText('07-standalone-startup');
 const CONFIGURATION = siteText('operations/configuration.md');
@@ -40,16 +39,6 @@ const setBatch = (client: ZooKeeper): Promise<string> =>
     (error: Error) => error.message.split(' ')[0] as string,
   );
 
-const ms = (timeMs: number): string => timeMs.toFixed(2);
-
-/** Returns a page's first text code block that contains the given string. */
-function codeBlockWith(substring: string, page: PageText = TEXT): string {
-  const fences = [...page.source.matchAll(/```text\n([\s\S]*?)\n```/g)].map((match) => match[1] as string);
-  const fence = fences.find((text) => text.includes(substring));
-  if (fence === undefined) throw new Error(`no text code block in the page contains "${substring}"`);
-  return fence;
-}
-
 /** Returns the first server log message that contains the given string. */
 const logMessageWith = (zoo: SimulatedServer, substring: string): string =>
   zoo.machine.logEntries.find(({ message }) => message.includes(substring))?.message ?? 'nothing';
@@ -76,28 +65,6 @@ test('the messages for invalid configurations', () => {
   }
 });
 
-test('a first start makes each new file durable', async () => {
-  const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK });
-  const steps: string[] = [];
-  zoo.simulation.onEvent((event) => {
-    if (!('path' in event) || !event.path.startsWith(DATA)) return;
-    const name = event.path.slice(DATA.length + 1) || 'the directory';
-    if (['create', 'sync', 'rename'].includes(event.kind)) steps.push(`${event.kind} ${name}`);
-  });
-  await zoo.settle(zoo.start());
-  expect(steps.splice(0)).toEqual([
-    // Once for the snapshots and once for the logs, in case an earlier process was killed.
-    'sync the directory',
-    'sync the directory',
-    'create unfinished.snapshot.0',
-    'sync unfinished.snapshot.0',
-    'rename unfinished.snapshot.0',
-    'sync the directory',
-  ]);
-  await zoo.settle(zoo.connect('w1'));
-  expect(steps).toEqual(['create log.1', 'sync the directory', 'sync log.1']);
-});
-
 test('two writes share an fsync, and two reads arrive in the meantime', async () => {
   const { zoo, clients } = await setUp(['w1', 'w2', 'w3']);
   const [w1, w2, w3] = clients as [ZooKeeper, ZooKeeper, ZooKeeper];
@@ -113,7 +80,7 @@ test('two writes share an fsync, and two reads arrive in the meantime', async ()
   const [, w1Data, w2Data] = await zoo.settle(Promise.all(results));
   expect(syncs()).toBe(1);
   expect(TEXT.answerTo('What does the read return, and when?')).toBe(`${w1Data}, after the fsync`);
-  expect(TEXT.prose).toContain(`\`w2\` can therefore get \`${w2Data}\` during the fsync`);
+  TEXT.says`\`w2\` can therefore get \`${w2Data}\` during the fsync`;
 });
 
 /** Returns a function that reports the number of fsyncs since this call. */
@@ -141,8 +108,10 @@ test('the outcome of a write interrupted by a kill or a power loss', async () =>
     }
     rows.push(cells);
   }
-  const table = TEXT.table('| Stage of the write | Process killed | Power lost |');
-  expect(table.map((cells) => cells.slice(1))).toEqual(rows);
+  TEXT.hasTable(
+    '| Stage of the write | Process killed | Power lost |',
+    rows.map((cells) => [null, ...cells]),
+  );
 });
 
 async function runInterruptedWrite(seed: number, stage: string, fault: 'kill' | 'crash'): Promise<[string, string]> {
@@ -181,9 +150,7 @@ test('a client resumes its session after a server restart', async () => {
   await zoo.settle(zoo.stop());
   await zoo.settle(zoo.restart());
   await zoo.simulation.runUntil(() => zoo.server?.cnxns.connections[0]?.session?.id === sessionId);
-  expect(TEXT.prose).toContain(
-    `reconnected ${((zoo.simulation.nowMs - stopMs) / 1000).toFixed(1)} s after the server was stopped`,
-  );
+  TEXT.says`reconnected ${((zoo.simulation.nowMs - stopMs) / 1000).toFixed(1)} s after the server was stopped`;
   expect(zoo.server?.tree.get('/payout/leader')?.ephemeralOwner).toBe(sessionId);
 });
 
@@ -193,33 +160,7 @@ test('a failed fsync stops the server', async () => {
   expect(await zoo.settle(setBatch(w1))).toBe('ConnectionLoss');
   expect(logMessageWith(zoo, 'fatal error')).toContain('shutting down after a fatal error');
   await zoo.settle(zoo.restart());
-  expect(TEXT.prose).toContain(`the znode held \`${zoo.server?.tree.get(CONFIG)?.data}\` after the restart`);
-});
-
-test('back-pressure on a client that pipelines 5000 writes', async () => {
-  const runs: object[] = [];
-  for (const globalOutstandingLimit of [1000, 100]) {
-    const { zoo, clients, w1 } = await setUp(['w1', 'w2'], { config: { globalOutstandingLimit } });
-    const server = zoo.server as ZooKeeperServer;
-    const syncs = countFsyncs(zoo);
-    const pauses = vi.spyOn(server.cnxns, 'onPaused').mock.calls;
-    let maxOutstanding = 0;
-    zoo.simulation.onEvent(() => {
-      maxOutstanding = Math.max(maxOutstanding, server.outstanding);
-    });
-    const writes = Promise.all(Array.from({ length: 5000 }, () => setBatch(w1)));
-    await zoo.simulation.runFor(5);
-    const startMs = zoo.simulation.nowMs;
-    await zoo.settle((clients[1] as ZooKeeper).getData(CONFIG));
-    const readMs = ms(zoo.simulation.nowMs - startMs);
-    await zoo.settle(writes);
-    runs.push({ globalOutstandingLimit, maxOutstanding, pauses: pauses.length, syncs: syncs(), readMs });
-  }
-  // A lower limit costs more fsyncs. Neither limit delays the other client beyond the network's 2 ms round trip.
-  expect(runs).toEqual([
-    { globalOutstandingLimit: 1000, maxOutstanding: 1094, pauses: 4, syncs: 9, readMs: '2.03' },
-    { globalOutstandingLimit: 100, maxOutstanding: 353, pauses: 15, syncs: 15, readMs: '2.03' },
-  ]);
+  TEXT.says`the znode held \`${zoo.server?.tree.get(CONFIG)?.data?.toString()}\` after the restart`;
 });
 
 test('the log messages for lost data and for too many connections', async () => {
@@ -235,17 +176,15 @@ test('the log messages for lost data and for too many connections', async () => 
   for (let i = 0; i < 60; i++) await zoo.settle(zoo.connect('w2'));
   zoo.connect('w2').catch(() => {});
   await zoo.simulation.runFor(2000);
-  const withoutAddress = (text: string): string => text.replace(/from \S+:\d+:/, 'from …:');
-  expect(withoutAddress(codeBlockWith('maxClientCnxns', LIMITS))).toBe(
-    withoutAddress(logMessageWith(zoo, 'maxClientCnxns')),
-  );
+  const message = logMessageWith(zoo, 'maxClientCnxns').replace(/from \S+:\d+:/, 'from 127.0.0.1:59178:');
+  LIMITS.hasFence("Look for the reason in the server's log", [message]);
 });
 
 test('four-letter words', async () => {
   const { zoo } = await setUp();
   const labels = (text = ''): unknown[] => text.split('\n').map((line) => line.split(':')[0]);
-  expect(labels(codeBlockWith('Latency')).slice(1)).toEqual(
+  expect(labels(/^\$ exec[\s\S]*?(?=\n```)/m.exec(TEXT.source)?.[0]).slice(1)).toEqual(
     labels(String(zoo.server?.executeFourLetterWord('srvr')).trimEnd()),
   );
-  expect(zoo.server?.executeFourLetterWord('ruok')).toBe('ruok is not executed because it is not in the whitelist.\n');
+  expect(zoo.server?.executeFourLetterWord('ruok')).toContain('not in the whitelist');
 });

@@ -14,10 +14,6 @@ const SEED = 11;
 const DATA = `/data/${VERSION_DIR}`;
 const CLIENT_OPTIONS = { sessionTimeoutMs: 6000 };
 
-function expectProse(sentence: string): void {
-  expect(TEXT.prose).toContain(sentence);
-}
-
 const msBetween = (fromMs = Number.NaN, toMs = Number.NaN): number => Math.round(toMs - fromMs);
 
 async function start(seed = SEED, network: NetworkConditions = IDEAL_NETWORK, config = {}): Promise<SimulatedServer> {
@@ -60,14 +56,17 @@ async function runPartition(forMs: number): Promise<{ zoo: SimulatedServer; w1: 
 
 test('a session outlives its connection', async () => {
   const { zoo } = await runPartition(2000);
-  const arrows = packets(zoo, HANDSHAKE).map(({ atMs, from, to, text }) => {
+  const arrows = packets(zoo, HANDSHAKE).map(({ atMs, text }) => {
     const label = text.replaceAll(/ (?=timeout|session|zxid)/g, ', ').replace(' session', '<br/>session');
-    return `  ${from}->>${to}: ${formatRoundedMs(atMs)} ms: ${label}\n`;
+    return `${formatRoundedMs(atMs)} ms: ${label}`;
   });
   expect(arrows).toHaveLength(4);
-  for (const arrow of arrows) expect(TEXT.source).toContain(arrow);
+  TEXT.says`participant server w1->>server: ${arrows[0]} Note over server: logs createSession
+    server->>w1: ${arrows[1]} w1->>server: create`;
+  TEXT.says`to 12,000 ms w1->>server: ${arrows[2]} server->>w1: ${arrows[3]} \`\`\``;
   expect(hasLeader(zoo)).toBe(true);
-  expectProse(`The last zxid is 0x${zoo.server?.lastZxid.toString(16)} both before and after it`);
+  const lastZxid = `0x${zoo.server?.lastZxid.toString(16)}`;
+  TEXT.says`The last zxid is ${lastZxid} both before and after it`;
 });
 
 test('how long a partition a session survives', async () => {
@@ -82,7 +81,7 @@ test('how long a partition a session survives', async () => {
       hasLeader(zoo) ? 'survives' : 'expires',
     ]);
   }
-  expect(TEXT.table('| Outage | `w1` reconnects at (ms) | Session |')).toEqual(rows);
+  TEXT.hasTable('| Outage | `w1` reconnects at (ms) | Session |', rows);
 });
 
 test('short outages do not add up', async () => {
@@ -125,20 +124,21 @@ test('session IDs across a restart and a clock set back by an hour', async () =>
   zoo.machine.jumpWallClock(-3_600_000);
   await zoo.settle(zoo.start());
   await connect('w4');
-  expect(TEXT.table('| Client | Session ID |').map(([, id]) => id)).toEqual(issuedIds);
-  expect(TEXT.source).toContain(`\`\`\`text\n${issuedIds[0]}\n`);
+  TEXT.hasTable(
+    '| Client | Session ID |',
+    issuedIds.map((id) => [null, id]),
+  );
+  TEXT.says`\`\`\`text ${issuedIds[0]} │ │ └ 16 bits`;
 });
 
 test('requested and negotiated timeouts', async () => {
   const zoo = await start();
-  const rows = TEXT.table('| Requested (ms) | Negotiated (ms) |').map((row) =>
-    row.map((cell) => Number(cell.replace(',', ''))),
-  );
-  for (const [sessionTimeoutMs = 0, granted] of rows) {
-    expect((await zoo.settle(zoo.connect(`w${sessionTimeoutMs}`, { sessionTimeoutMs }))).sessionTimeoutMs).toBe(
-      granted,
-    );
+  const rows: string[][] = [];
+  for (const sessionTimeoutMs of [1000, 6000, 120_000]) {
+    const client = await zoo.settle(zoo.connect(`w${sessionTimeoutMs}`, { sessionTimeoutMs }));
+    rows.push([sessionTimeoutMs, client.sessionTimeoutMs].map(formatRoundedMs));
   }
+  TEXT.hasTable('| Requested (ms) | Negotiated (ms) |', rows);
 });
 
 test('a new session waits for a 50 ms fsync, and a resumed one does not', async () => {
@@ -153,8 +153,8 @@ test('a new session waits for a 50 ms fsync, and a resumed one does not', async 
   const [connectRequest, connectResponse, reconnectRequest, reconnectResponse] = packets(zoo, HANDSHAKE, fromMs).map(
     ({ atMs }) => atMs,
   );
-  expectProse(`a new session for \`w2\` takes ${msBetween(connectRequest, connectResponse)} ms`);
-  expectProse(`\`w1\` resumes its session in ${msBetween(reconnectRequest, reconnectResponse)} ms`);
+  TEXT.says`a new session for \`w2\` takes ${msBetween(connectRequest, connectResponse)} ms`;
+  TEXT.says`\`w1\` resumes its session in ${msBetween(reconnectRequest, reconnectResponse)} ms`;
 });
 
 test('the cost of 100 clients connecting and reconnecting', async () => {
@@ -178,8 +178,10 @@ test('the cost of 100 clients connecting and reconnecting', async () => {
     await zoo.simulation.runUntil(allReconnected);
     costs.push([`${(zoo.server?.lastZxid ?? 0n) - transactions}`, `${syncs}`]);
   }
-  const rows = TEXT.table('| 100 clients | Transactions | Calls to fsync |');
-  expect(rows.map(([, ...cells]) => cells)).toEqual(costs);
+  TEXT.hasTable(
+    '| 100 clients | Transactions | Calls to fsync |',
+    costs.map((cells) => [null, ...cells]),
+  );
 });
 
 test('two clients that share a session keep disconnecting each other', async () => {
@@ -192,7 +194,7 @@ test('two clients that share a session keep disconnecting each other', async () 
   await zoo.simulation.runFor(60_000);
   const takeovers = packets(zoo, /^connected /, fromMs);
   const first = takeovers.slice(0, 4).map(({ atMs, to }) => `at ${formatRoundedMs(atMs)} ms to \`${to}\``);
-  expectProse(`changes hands ${takeovers.length} times in a minute: ${first.join(', ')}, and so on.`);
+  TEXT.says`changes hands ${takeovers.length} times in a minute: ${first.join(', ')}, and so on.`;
   expect(hasLeader(zoo)).toBe(true);
 });
 
@@ -224,11 +226,11 @@ test('a server started on stale data rejects a client that has seen a later zxid
   await zoo.simulation.runFor(10_000);
   expect([w1.state, w2.state]).toEqual(['SyncConnected', 'Disconnected']);
   const refusals = zoo.machine.logEntries.filter(({ message }) => message.startsWith('refusing'));
-  expectProse(`It rejects \`w2\` ${refusals.length} times in 10 seconds`);
+  TEXT.says`It rejects \`w2\` ${refusals.length} times in 10 seconds`;
   const line = refusals[0]?.message ?? '';
-  expect(MANUAL.source).toContain(`\`\`\`text\n${line}\n\`\`\``);
+  MANUAL.hasFence('A server that is behind a client logs this', [line]);
   const [seen, reached] = line.match(/0x\d+/g) ?? [];
-  expectProse(`it has seen zxid ${seen}. The copy ends at ${reached} `);
+  TEXT.says`it has seen zxid ${seen}. The copy ends at ${reached} and`;
   await startOn(current);
   await zoo.simulation.runFor(5000);
   expect([w1.state, w2.state, hasLeader(zoo)]).toEqual(['SyncConnected', 'SyncConnected', true]);
@@ -254,10 +256,8 @@ test('200 simultaneous clients, with and without the connection throttle', async
     await zoo.settle(Promise.all(names.map((name) => zoo.connect(name, { sessionTimeoutMs: 30_000 }))));
     return zoo;
   };
-  expect(MANUAL.prose).toContain(
-    `all of them have their sessions after ${Math.round((await connectAll(0)).simulation.nowMs)} ms.`,
-  );
+  MANUAL.says`all of them have their sessions after ${Math.round((await connectAll(0)).simulation.nowMs)} ms.`;
   const { simulation, server } = await connectAll(20);
-  expect(MANUAL.prose).toContain(`the server rejects ${server?.stats.connectionsThrottled} attempts`);
-  expect(MANUAL.prose).toContain(`the last client is admitted after ${(simulation.nowMs / 1000).toFixed(1)} s.`);
+  MANUAL.says`the server rejects ${server?.stats.connectionsThrottled} attempts`;
+  MANUAL.says`the last client is admitted after ${(simulation.nowMs / 1000).toFixed(1)} s.`;
 });

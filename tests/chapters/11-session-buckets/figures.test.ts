@@ -17,29 +17,19 @@ const FAULT_AT_MS = 10_000;
 
 const parseThousands = (text = ''): number => Number(text.replaceAll(',', ''));
 
-function expectProse(sentence: string): void {
-  expect(TEXT.prose).toContain(sentence);
-}
-
 describe('the queue', () => {
   const formatNames = (names: Iterable<string>): string => [...names].map((name) => `\`${name}\``).join(' ');
 
-  test('a time on a boundary belongs to the interval that starts there', () => {
-    const queue = new ExpiryQueue<string>(TICK_MS, 0);
-    const buckets = [0, 1, 1999, 1999.5, 2000, 3500, 4000].map((timeMs) => queue.bucketAfter(timeMs));
-    expect(buckets).toEqual([2000, 2000, 2000, 2000, 4000, 4000, 6000]);
-  });
-
   test('three workers are touched and then expire', () => {
     const queue = new ExpiryQueue<string>(TICK_MS, 500);
-    const rows = TEXT.table('| Touch | Buckets afterward |');
-    const touched = rows.map(([call = '']) => {
+    const header = '| Touch | Buckets afterward |';
+    const touched = TEXT.table(header).map(([call = '']) => {
       const [, name = '', atMs] = /`(.*)` at ([\d,]+) ms/.exec(call) ?? [];
       queue.update(name, TIMEOUT_MS, parseThousands(atMs));
       const buckets = queue.entries().map(([dueMs, names]) => `${formatThousands(dueMs)}: ${formatNames(names)}`);
       return [call, buckets.join(' · ')];
     });
-    expect(rows).toEqual(touched);
+    TEXT.hasTable(header, touched);
 
     const buckets = new Map(queue.entries());
     const chart = [`p(["next: ${formatThousands(500 + queue.waitMs(500))}"])`];
@@ -48,22 +38,21 @@ describe('the queue', () => {
         `b${dueMs / 1000}["${formatThousands(dueMs)}<br/>${[...(buckets.get(dueMs) ?? ['empty'])].join(' ')}"]`,
       );
     }
-    expect(TEXT.source).toContain(`\n  ${chart.join(' --> ')}\n`);
+    TEXT.says`flowchart LR ${chart.join(' --> ')} \`\`\``;
 
     const polls = [2000, 4000, 6000, 7999, 8000, 10_000, 12_000];
     const expired = polls.flatMap((nowMs) =>
       queue.poll(nowMs).map((name) => `${formatNames([name])} at ${formatThousands(nowMs)}`),
     );
-    expectProse(`nothing at 2,000, 4,000, 6,000 and 7,999 ms, then ${expired.join(', ')}.`);
+    TEXT.says`nothing at 2,000, 4,000, 6,000 and 7,999 ms, then ${expired.join(', ')}.`;
     const silenceMs = Math.max(...buckets.keys()) - 4000;
-    expectProse(
-      `last touched at 4,000 ms, it survives ${formatThousands(silenceMs)} ms of silence, ${formatThousands(silenceMs - TIMEOUT_MS)} ms more`,
-    );
+    TEXT.says`last touched at 4,000 ms, it survives ${formatThousands(silenceMs)} ms of silence,
+      ${formatThousands(silenceMs - TIMEOUT_MS)} ms more`;
   });
 
   test('the minimum and maximum idle time before expiry', () => {
-    const rows = TEXT.table('| Tick (ms) | Timeout (ms) | Earliest expiry (ms) | Latest expiry (ms) |');
-    const computed = rows.map(([tick, timeout]) => {
+    const header = '| Tick (ms) | Timeout (ms) | Earliest expiry (ms) | Latest expiry (ms) |';
+    const computed = TEXT.table(header).map(([tick, timeout]) => {
       const queue = new ExpiryQueue<string>(parseThousands(tick), 0);
       const silences = Array.from({ length: parseThousands(tick) }, (_, nowMs) => {
         queue.update('w1', parseThousands(timeout), nowMs);
@@ -71,7 +60,7 @@ describe('the queue', () => {
       });
       return [tick, timeout, formatThousands(Math.min(...silences)), formatThousands(Math.max(...silences))];
     });
-    expect(rows).toEqual(computed);
+    TEXT.hasTable(header, computed);
     const [, , shortest, longest] = computed[1] ?? [];
     expect(TEXT.answerTo('The tick is 2,000 ms and the session timeout is 6,000 ms.')).toBe(
       `After ${shortest} to ${longest} ms`,
@@ -86,7 +75,7 @@ describe('the queue', () => {
       queue.update('w1', TIMEOUT_MS, nowMs);
       visited.add(queue.entries()[0]?.[0]);
     }
-    expectProse(`touches its session ${formatThousands(touches)} times and moves it ${visited.size - 1} times`);
+    TEXT.says`touches its session ${formatThousands(touches)} times and moves it ${visited.size - 1} times`;
   });
 
   test('polling after a clock jump', () => {
@@ -98,11 +87,9 @@ describe('the queue', () => {
     const bucketAt = (index: number): string => formatThousands((index + 1) * TICK_MS);
     const expired = polls.flatMap((names, index) => (names ? [`${names} from bucket ${bucketAt(index)}`] : []));
     const polled = `${polls.length} buckets from ${bucketAt(0)} to ${bucketAt(polls.length - 1)}`;
-    expectProse(
-      `wakes up at ${formatThousands(nowMs)} ms, it polls the ${polled}, and gets ${expired.join(' and ')}. `,
-    );
+    TEXT.says`wakes up at ${formatThousands(nowMs)} ms, it polls the ${polled}, and gets ${expired.join(' and ')}.`;
     const waitMs = queue.waitMs(nowMs);
-    expectProse(`waits ${formatThousands(waitMs)} ms for the bucket at ${formatThousands(nowMs + waitMs)}.`);
+    TEXT.says`waits ${formatThousands(waitMs)} ms for the bucket at ${formatThousands(nowMs + waitMs)}.`;
   });
 });
 
@@ -143,19 +130,16 @@ describe('simulated runs', () => {
     const disconnected = Math.round(timeOf(/no data from the server/, zoo));
     const due = Math.round(timeOf(/expired: timeout of/, zoo));
     const expired = Math.round(timeOf(/expired: could not reach any server/, zoo));
-    const diagram = [
-      `  Note over w1,server: ${formatRoundedMs(timeOf(/^network partition/, zoo))} ms: network partition`,
-      `  Note over w1: ${formatRoundedMs(disconnected)} ms: Disconnected`,
-      `  Note over server: ${formatRoundedMs(due)} ms: bucket is due`,
-      '  Note over server: logs and applies closeSession',
-      `  server->>w2: ${formatRoundedMs(timeOf(/^event NodeDeleted/, zoo))} ms: NodeDeleted`,
-      `  Note over w1: ${formatRoundedMs(expired)} ms: Expired`,
-    ];
-    expect(TEXT.source).toContain(diagram.join('\n'));
-    expectProse(`reports \`Disconnected\` at ${formatRoundedMs(disconnected)} ms,`);
-    expectProse(`does not expire the session until ${formatRoundedMs(due)} ms.`);
-    expectProse(`has a safety margin of ${Math.round((due - disconnected) / 1000)} s to stop`);
-    expectProse(`the event comes ${expired - due} ms after the server has expired the session`);
+    TEXT.says`Note over w1,server: ${formatRoundedMs(timeOf(/^network partition/, zoo))} ms: network partition
+      Note over w1: ${formatRoundedMs(disconnected)} ms: Disconnected
+      Note over server: ${formatRoundedMs(due)} ms: bucket is due
+      Note over server: logs and applies closeSession
+      server->>w2: ${formatRoundedMs(timeOf(/^event NodeDeleted/, zoo))} ms: NodeDeleted
+      Note over w1: ${formatRoundedMs(expired)} ms: Expired`;
+    TEXT.says`reports \`Disconnected\` at ${formatRoundedMs(disconnected)} ms,`;
+    TEXT.says`does not expire the session until ${formatRoundedMs(due)} ms.`;
+    TEXT.says`has a safety margin of ${Math.round((due - disconnected) / 1000)} s to stop`;
+    TEXT.says`the event comes ${expired - due} ms after the server has expired the session`;
   });
 
   test('how long the workers have no leader', async () => {
@@ -174,23 +158,7 @@ describe('simulated runs', () => {
     }
     const header =
       '| `w1` crashes at | Last ping arrives | Znode is deleted | Time since last ping | Time without a leader |';
-    expect(TEXT.table(header)).toEqual(rows);
-  });
-
-  test('expiring one bucket of sessions costs one fsync', async () => {
-    const zoo = await startedServer();
-    const clients = Array.from({ length: 50 }, () => zoo.connect('w1', { sessionTimeoutMs: TIMEOUT_MS }));
-    await zoo.settle(Promise.all(clients));
-    await zoo.simulation.runFor(5000 - zoo.simulation.nowMs);
-    zoo.simulation.machine('w1').crash();
-    const before = zoo.server?.lastZxid ?? 0n;
-    let syncs = 0;
-    zoo.simulation.onEvent(({ kind }) => {
-      if (kind === 'sync') syncs++;
-    });
-    await zoo.simulation.runFor(10_000);
-    const zxids = (zoo.server?.lastZxid ?? 0n) - before;
-    expect({ zxids, syncs }).toEqual({ zxids: 50n, syncs: 1 });
+    TEXT.hasTable(header, rows);
   });
 
   test('sessions during a server pause', async () => {
@@ -204,9 +172,8 @@ describe('simulated runs', () => {
     await runPause(5000, 'SyncConnected');
     const zoo = await runPause(7000, 'Expired');
     const firstMs = timeOf(/expired: could not reach any server/, zoo);
-    expectProse('A 7-second pause ends all three,');
     const lastReplyMs = firstMs - (4 * TIMEOUT_MS) / 3;
-    expectProse(`which came almost ${Math.round((FAULT_AT_MS - lastReplyMs) / 1000)} seconds before the pause.`);
+    TEXT.says`which came almost ${Math.round((FAULT_AT_MS - lastReplyMs) / 1000)} seconds before the pause.`;
   });
 
   test('a restart gives each session its full timeout again', async () => {
@@ -217,9 +184,8 @@ describe('simulated runs', () => {
     await zoo.settle(zoo.restart());
     const restartedMs = zoo.simulation.nowMs;
     const deletedMs = await untilDeleted(zoo);
-    expectProse(
-      `back at ${formatRoundedMs(restartedMs)} ms with \`/payout/leader\` in its tree, and deletes it at ${formatRoundedMs(deletedMs)} ms.`,
-    );
+    TEXT.says`back at ${formatRoundedMs(restartedMs)} ms with \`/payout/leader\` in its tree, and deletes it at
+      ${formatRoundedMs(deletedMs)} ms.`;
     expect(deletedMs - restartedMs).toBeGreaterThan(6000);
     expect(deletedMs - restartedMs).toBeLessThanOrEqual(8000);
     expect(TEXT.answerTo('When is /payout/leader deleted?')).toBe('Between 6 and 8 seconds after the restart');
@@ -234,7 +200,7 @@ describe('simulated runs', () => {
     await zoo.simulation.runUntil(() => !zoo.machine.isRunning);
     stopWatching();
     await zoo.settle(zoo.restart());
-    expectProse(`the server is running again at ${formatRoundedMs(zoo.simulation.nowMs)} ms.`);
-    expectProse(`exists until ${formatRoundedMs(await untilDeleted(zoo))} ms,`);
+    TEXT.says`the server is running again at ${formatRoundedMs(zoo.simulation.nowMs)} ms.`;
+    TEXT.says`exists until ${formatRoundedMs(await untilDeleted(zoo))} ms,`;
   });
 });

@@ -22,9 +22,6 @@ import { chapterText, formatThousands } from '#tests/harness/chapter-text.node.j
 
 const TEXT = chapterText('12-request-processors');
 
-/** Formats a code block that contains exactly these lines. */
-const fence = (lines: readonly string[]): string => `\`\`\`text\n${lines.join('\n')}\n\`\`\``;
-
 async function start(...names: string[]): Promise<{ zoo: SimulatedServer; clients: ZooKeeper[] }> {
   const zoo = new SimulatedServer({ seed: 7, network: IDEAL_NETWORK });
   await zoo.settle(zoo.start());
@@ -81,16 +78,19 @@ test('seven pipelined requests', async () => {
   const rows = await zoo.settle(
     Promise.all(requests.map(async ([request, answer]) => [request, await formatOutcome(answer)])),
   );
-  expect(TEXT.table('| Request | Result | Reason |').map((row) => row.slice(0, 2))).toEqual(rows);
+  TEXT.hasTable(
+    '| Request | Result | Reason |',
+    rows.map((row) => [...row, null]),
+  );
   const ordinals = ['first', 'second', 'third', 'fourth', 'fifth', 'sixth', 'seventh'];
   const failed = ordinals.filter((_, index) => !rows[index]?.[1]?.startsWith('ok'));
   expect(TEXT.answerTo('w1 pipelines seven requests')).toBe(`The ${failed.join(' and the ')}`);
 
   const log = loggedTransactions(zoo, '0x4');
-  expect(TEXT.source).toContain(fence(log));
+  TEXT.hasFence('without timestamps, session IDs and digests', log);
   const errors = log.filter((line) => line.includes(' error ')).map((line) => line.split(' ')[0]);
-  expect(TEXT.prose).toContain(`Requests ${errors.join(' and ')} failed and left no records.`);
-  expect(TEXT.prose).toContain(`must not assign ${errors[0]} again`);
+  TEXT.says`Requests ${errors.join(' and ')} failed and left no records.`;
+  TEXT.says`must not assign ${errors[0]} again`;
 });
 
 test('the change records of the seven requests', () => {
@@ -117,11 +117,10 @@ test('the change records of the seven requests', () => {
     return path === config ? `version ${version}` : `cversion ${cversion}, ${['no children', 'one child'][childCount]}`;
   };
   const rows = records.map((record) => [`0x${hex(record.zxid)}`, `\`${record.path}\``, formatRecord(record)]);
-  expect(TEXT.table('| zxid | Path | Future state |')).toEqual(rows);
+  TEXT.hasTable('| zxid | Path | Future state |', rows);
   const newestOf = (path: string): string => `0x${hex(newest.get(path)?.zxid ?? zxid(0n))}`;
-  expect(TEXT.prose).toContain(
-    `\`/payout\` points to the record of ${newestOf('/payout')} and \`${config}\` to that of ${newestOf(config)}.`,
-  );
+  TEXT.says`\`/payout\` points to the record of ${newestOf('/payout')} and \`/payout/config\` to that of
+    ${newestOf(config)}.`;
   expect(state.tree.get(config)?.version).toBe(0);
 });
 
@@ -143,11 +142,11 @@ test('a failed multi followed by two requests', async () => {
     w1.setData(config, 'c', 1),
   ].map(formatOutcome);
   const [steps = '', ...others] = await zoo.settle(Promise.all(answers));
-  expect(TEXT.prose).toContain(`The reply is \`[${steps}]\``);
+  TEXT.says`The reply is \`[${steps}]\``;
   const short = others.map((answer) => answer.replace(/,.*/, '')).join(', then ');
   expect(TEXT.answerTo('The first is a multi')).toBe(short);
   const [multi = ''] = loggedTransactions(zoo, '0x5');
-  expect(TEXT.source).toContain(fence([multi.replaceAll(' | ', `\n${' '.repeat(19)}| `)]));
+  TEXT.hasWrappedFence('fails is logged like this', [multi]);
 });
 
 test('which nodes closeSession deletes', async () => {
@@ -163,9 +162,9 @@ test('which nodes closeSession deletes', async () => {
   const w1Outcomes = [w1.create('/payout/w1', '', ephemeral), w1.close()].map(formatOutcome);
   expect(await zoo.settle(Promise.all([...w2Outcomes, ...w1Outcomes]))).toEqual(['ok', 'ok', 'ok', 'ok']);
   const log = loggedTransactions(zoo, '0x5', names);
-  expect(TEXT.source).toContain(fence(log));
+  TEXT.hasFence('and closes its session:', log);
   const paths = /paths2Delete \["(.*)"\]$/.exec(log.at(-1) ?? '')?.[1];
-  expect(TEXT.prose).toContain(`The transaction deletes only \`${paths}\`.`);
+  TEXT.says`The transaction deletes only \`${paths}\`.`;
   expect(zoo.nodes().flatMap(({ path }) => (path.startsWith('/payout/') ? [path] : []))).toEqual(['/payout/leader']);
 });
 
@@ -176,10 +175,8 @@ test('what each client sees while a create is being fsynced', async () => {
     const entry = run.entries.find((each) => each.text.includes(text));
     return entry?.atMs.toFixed(1) ?? 'never';
   };
-  expect(TEXT.prose).toContain(
-    `With seed 7, \`w3\` gets its reply at ${at('reply #1 exists NoNode')} ms, \`w1\` at ${at('create ok /payout/leader')} ms, ` +
-      `and \`w2\` at ${at('create NodeExists')} ms,`,
-  );
+  TEXT.says`With seed 7, \`w3\` gets its reply at ${at('reply #1 exists NoNode')} ms, \`w1\` at
+    ${at('create ok /payout/leader')} ms, and \`w2\` at ${at('create NodeExists')} ms,`;
 });
 
 test('what each client sees if power is lost during that fsync', async () => {
@@ -207,8 +204,6 @@ async function countConflicts(count: number): Promise<number> {
 }
 
 test('version conflicts between clients that increment one counter', async () => {
-  expect(TEXT.prose).toContain(
-    `10 clients that each increment a counter 5 times make ${await countConflicts(10)} failed attempts for their 50 ` +
-      `successes, and 30 clients make ${formatThousands(await countConflicts(30))} for 150.`,
-  );
+  TEXT.says`10 clients that each increment a counter 5 times make ${await countConflicts(10)} failed attempts for their
+    50 successes, and 30 clients make ${formatThousands(await countConflicts(30))} for 150.`;
 });

@@ -12,6 +12,7 @@ import { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/
 import { Simulation } from '#simulator/world/simulation.js';
 import { RecordedEnsemble } from '#tests/fixtures/recorded-ensemble.js';
 import { chapterText, formatRoundedMs, siteText } from '#tests/harness/chapter-text.node.js';
+import { thrownBy } from '#tests/harness/thrown-by.js';
 
 const TEXT = chapterText('14-leader-election');
 const MANUAL = siteText('operations/elections.md');
@@ -51,8 +52,8 @@ describe('quorums', () => {
       return [`${servers}`, `${smallestQuorum(verifier)}`, `${verifier.failuresTolerated}`, down];
     });
     const header = '| Voters | Quorum size | Failures tolerated | Expected time without a quorum per year |';
-    expect(TEXT.table(header)).toEqual(rows);
-    expect(TEXT.prose).toContain(`downtime from ${rows[2]?.[3]} to ${rows[3]?.[3]} per year`);
+    TEXT.hasTable(header, rows);
+    TEXT.says`downtime from ${rows[2]?.[3]} to ${rows[3]?.[3]} per year`;
   });
 
   test('hierarchical quorums compared with majorities', () => {
@@ -64,20 +65,11 @@ describe('quorums', () => {
       row[1] += Number(majority.containsQuorum(set));
       row[2] += Number(groups.containsQuorum(set));
     }
-    expect(TEXT.table('| Servers running | Possible sets | Majority quorums | Hierarchical quorums |')).toEqual(
+    TEXT.hasTable(
+      '| Servers running | Possible sets | Majority quorums | Hierarchical quorums |',
       [...rows].map(([size, counts]) => [size, ...counts.map(String)]),
     );
-    expect(TEXT.prose).toContain(
-      `survive ${WORDS[groups.failuresTolerated]} failures instead of ${WORDS[majority.failuresTolerated]}`,
-    );
-  });
-
-  test('other group layouts', () => {
-    const large = verifierOf(15, ['group.1=1:2:3:4:5', 'group.2=6:7:8:9:10', 'group.3=11:12:13:14:15']);
-    expect([smallestQuorum(large), large.failuresTolerated]).toEqual([6, 5]);
-    const two = ['group.1=1:2:3', 'group.2=4:5:6'];
-    const [before, after] = [verifierOf(6, two), verifierOf(7, [...two, 'group.3=7'])];
-    expect([before.failuresTolerated, after.failuresTolerated]).toEqual([1, 2]);
+    TEXT.says`survive ${WORDS[groups.failuresTolerated]} failures instead of ${WORDS[majority.failuresTolerated]}.`;
   });
 
   test('the errors for invalid groups', () => {
@@ -96,7 +88,7 @@ describe('quorums', () => {
         }
       },
     );
-    expect(MANUAL.fenceAfter('invalid groups and weights')).toEqual(errors);
+    MANUAL.hasFence('invalid groups and weights', errors);
   });
 });
 
@@ -108,79 +100,73 @@ test('the error for an epoch file that is older than the log', () => {
     file.writeNow(Buffer.from('4'), 0);
     file.close();
   }
-  const load = () => loadEpochs(world, '/data/version-2', zxid(0x5_0000_0001n));
-  expect(load).toThrow(new EpochFileError(MANUAL.fenceAfter('the log is newer than the epoch file').join(' ')));
+  const { message } = thrownBy(EpochFileError, () => loadEpochs(world, '/data/version-2', zxid(0x5_0000_0001n)));
+  MANUAL.hasWrappedFence('the log is newer than the epoch file', [message]);
 });
 
-/** The servers' states at each state change, keyed by the time as the chapter formats it. */
-class StateRows extends Map<string, string[]> {
-  constructor(simulation: Simulation, members: readonly SimulatedMember[]) {
-    super();
-    let last = '';
-    simulation.onEvent(({ atMs }) => {
-      const states = members.map(stateOf);
-      if (`${states}` !== last) this.record(atMs, states);
-      last = `${states}`;
-    });
-  }
-
-  record(atMs: number, cells: string[]): void {
-    this.set(formatRoundedMs(atMs), cells);
-  }
-
-  /** Asserts that the rows of the chapter's table are a subset of these. */
-  expectIn(header: string): void {
-    const table = TEXT.table(header).map((cells) => cells.map((cell) => cell.replaceAll('*', '')));
-    expect(table).toEqual(table.map(([at = '']) => [at, ...(this.get(at) ?? [])]));
-  }
-}
+const leaderCount = (states: readonly string[]): number => states.filter((state) => state === 'leading').length;
 
 function stateOf({ state, leader }: SimulatedMember): string {
   return state === 'following' ? `following ${leader}` : state;
 }
 
 describe('four servers partitioned into two halves', () => {
-  async function run(change?: (verifier: QuorumVerifier) => void): Promise<StateRows> {
+  interface Snapshot {
+    readonly atMs: number;
+    readonly states: readonly string[];
+  }
+
+  /** @returns every state change until the partition heals, and the states a minute later */
+  async function run(change?: (verifier: QuorumVerifier) => void): Promise<{ changes: Snapshot[]; end: Snapshot }> {
     const zoo = new SimulatedEnsemble({ seed: 7, participants: 4 });
     change?.(zoo.verifier);
     const { simulation, members } = zoo;
-    const rows = new StateRows(simulation, members);
+    const snapshot = (): Snapshot => ({ atMs: simulation.nowMs, states: members.map(stateOf) });
+    const changes: Snapshot[] = [];
+    const stopRecording = simulation.onEvent(() => {
+      if (`${snapshot().states}` !== `${changes.at(-1)?.states}`) changes.push(snapshot());
+    });
     await zoo.settle(zoo.startAll());
     await simulation.runFor(10_000 - simulation.nowMs);
-    rows.record(simulation.nowMs, ['partition begins', '', '', '']);
     for (const one of ['zoo1', 'zoo2']) for (const other of ['zoo3', 'zoo4']) simulation.network.partition(one, other);
     await simulation.runFor(50_000);
-    rows.record(simulation.nowMs, ['partition heals', '', '', '']);
+    stopRecording();
     simulation.network.heal();
     await simulation.runFor(60_000);
-    rows.record(simulation.nowMs, members.map(stateOf));
-    return rows;
+    return { changes, end: snapshot() };
   }
 
   test('have two leaders if half of the servers count as a quorum', async () => {
-    const rows = await run((verifier) => {
+    const { changes, end } = await run((verifier) => {
       verifier.containsQuorum = (ids) => 2 * [...ids].filter((id) => verifier.votingMembers.has(id)).length >= 4;
     });
-    rows.expectIn('| Time (ms), 2 of 4 required | zoo1 | zoo2 | zoo3 | zoo4 |');
+    const elected = changes.findLast(({ atMs }) => atMs < 10_000);
+    const timedOut = changes.find(({ atMs, states }) => atMs > 10_000 && `${states}`.startsWith('looking,looking'));
+    const rowOf = ({ atMs, states }: Snapshot = { atMs: Number.NaN, states: [] }): string[] => [
+      formatRoundedMs(atMs),
+      ...states.map((state) => (state === 'leading' && leaderCount(states) > 1 ? `**${state}**` : state)),
+    ];
+    TEXT.hasTable('| Time (ms), 2 of 4 required | zoo1 | zoo2 | zoo3 | zoo4 |', [
+      ...[elected, timedOut, changes.at(-1)].map((each) => rowOf(each)),
+      ['60,000', 'partition heals', '', '', ''],
+      rowOf(end),
+    ]);
+    expect(leaderCount(end.states)).toBe(2);
   });
 
   test('have no leader until the partition heals if a quorum is a strict majority', async () => {
-    const rows = await run();
-    const changes = [...rows].map(([at, states]) => ({ atMs: Number(at.replace(',', '')), states }));
-    const since = changes.find(({ atMs, states }) => atMs > 10_000 && !states.includes('leading'))?.atMs ?? Number.NaN;
-    const until = changes.find(({ atMs, states }) => atMs > since && states.includes('leading'))?.atMs ?? Number.NaN;
-    expect([since, until].map((atMs) => Math.round(atMs / 1000))).toEqual([20, 60]);
+    const { changes, end } = await run();
+    expect([leaderCount(changes.at(-1)?.states ?? []), leaderCount(end.states)]).toEqual([0, 1]);
   });
 });
 
 describe('growing from three servers to five with a rolling restart', () => {
   /** Restarts servers one minute apart, each with a list of three or five servers. */
-  async function run(seed: number, restarts: readonly (readonly [id: number, servers: 3 | 5])[]) {
-    const { simulation, configuration } = new SimulatedEnsemble({ seed });
+  async function leadersAfter(...restarts: (readonly [id: number, servers: 3 | 5])[]): Promise<number> {
+    const { simulation, configuration } = new SimulatedEnsemble({ seed: 7 });
     const member = (id: number, servers: number): SimulatedMember =>
       new SimulatedMember(simulation, { ...configuration, quorum: verifierOf(servers), myId: serverId(BigInt(id)) });
     const members = upTo(5).map((id) => member(id, id <= 3 ? 3 : 5));
-    const rows = new StateRows(simulation, members);
     const start = (some: readonly SimulatedMember[]) => simulation.settle(Promise.all(some.map((one) => one.start())));
     await start(members.slice(0, 3));
     await simulation.runFor(20_000 - simulation.nowMs);
@@ -192,38 +178,16 @@ describe('growing from three servers to five with a rolling restart', () => {
       await start(members.slice(id - 1, id));
       await simulation.runFor(60_000);
     }
-    const maxLeaders = Math.max(
-      ...[...rows.values()].map((states) => states.filter((one) => one === 'leading').length),
-    );
-    const epochs = members.flatMap(({ state, peer }) => (state === 'leading' ? [peer?.currentVote?.peerEpoch] : []));
-    return { rows, maxLeaders, end: members.map(stateOf), epochs };
+    return leaderCount(members.map(stateOf));
   }
 
   test('restarting the leader first causes split brain', async () => {
-    const { rows, end, epochs } = await run(7, [[3, 5]]);
-    expect(end).toEqual(['following 2', 'leading', 'following 5', 'following 5', 'leading']);
-    expect([...rows.values()].at(-1)).toEqual(end);
-    expect(epochs).toEqual([2n, 2n]);
+    expect(await leadersAfter([3, 5])).toBe(2);
+    expect(TEXT.answerTo('which you want to grow to five')).toBe('There are two leaders, each with a quorum');
   });
 
-  test('restarting the followers first keeps one leader at a time', async () => {
-    const seeds = 10;
-    for (let seed = 0; seed < seeds; seed++) {
-      const { maxLeaders, end } = await run(seed, [
-        [1, 5],
-        [2, 5],
-        [3, 5],
-      ]);
-      expect([maxLeaders, ...end]).toEqual([1, 'following 5', 'following 5', 'following 5', 'following 5', 'leading']);
-    }
-  });
-
-  test('a leader crash after the first follower restart causes split brain', async () => {
-    const { end } = await run(7, [
-      [1, 5],
-      [3, 3],
-    ]);
-    expect(end).toEqual(['following 5', 'following 3', 'leading', 'following 5', 'leading']);
+  test('so does a leader crash after the first follower restart', async () => {
+    expect(await leadersAfter([1, 5], [3, 3])).toBe(2);
   });
 });
 

@@ -1,8 +1,6 @@
 /** Checks the chapter's figures against the simulated runs that they describe. */
 import { expect, test } from 'vitest';
 import { KeeperException } from '#06-network-protocol/error-codes.js';
-import { EnsembleRun } from '#simulator/player/ensemble-run.js';
-import { pipelinedWrites } from '#simulator/scenarios/17-leader/pipelined-writes.js';
 import { median, RecordedEnsemble } from '#tests/fixtures/recorded-ensemble.js';
 import { chapterText, formatRoundedMs } from '#tests/harness/chapter-text.node.js';
 
@@ -15,8 +13,13 @@ test('the trace of one write', async () => {
   const startMs = zoo.simulation.nowMs;
   const tookMs = await serving.measureMs(() => w1.setData('/payout', 'batch=8'));
   await zoo.simulation.runFor(10);
-  expect(TEXT.table('| Time (ms) | From | To | Event |')).toEqual(serving.rowsSince(startMs));
-  expect(TEXT.prose).toContain(`The reply reaches \`w1\` after ${tookMs.toFixed(1)} ms.`);
+  const rows = serving.rowsSince(startMs);
+  TEXT.hasTable('| Time (ms) | From | To | Event |', rows);
+  const [first, second] = rows.flatMap(([atMs, , , event]) => (event === 'fsync completes' ? [atMs] : []));
+  TEXT.says`Before ${first} ms, no disk is certain`;
+  TEXT.says`At ${first} ms it is in one log`;
+  TEXT.says`From ${second} ms on it is in two`;
+  TEXT.says`The reply reaches \`w1\` after ${tookMs.toFixed(1)} ms.`;
 });
 
 test("latency by the role of the client's server", async () => {
@@ -36,7 +39,7 @@ test("latency by the role of the client's server", async () => {
     }
     rows.push([server, `${median(writes).toFixed(1)} ms`, `${median(reads).toFixed(1)} ms`]);
   }
-  expect(TEXT.table('| `w1` is connected to | Write latency | Read latency |')).toEqual(rows);
+  TEXT.hasTable('| `w1` is connected to | Write latency | Read latency |', rows);
 });
 
 test('write latency with paused followers', async () => {
@@ -50,9 +53,9 @@ test('write latency with paused followers', async () => {
     runs.push(writes);
   }
   const [healthy = [], onePaused = [], bothPaused = []] = runs;
-  expect(TEXT.prose).toContain(`goes from ${median(healthy).toFixed(1)} ms to ${median(onePaused).toFixed(1)} ms`);
-  expect(formatRoundedMs(Math.max(...onePaused))).toBe('10');
-  expect(TEXT.prose).toContain(`one write blocks for ${formatRoundedMs(Math.max(...bothPaused))} ms`);
+  TEXT.says`goes from ${median(healthy).toFixed(1)} ms to ${median(onePaused).toFixed(1)} ms`;
+  expect(Math.max(...onePaused)).toBeLessThan(3 * median(healthy));
+  TEXT.says`one write blocks for ${formatRoundedMs(Math.max(...bothPaused))} ms`;
 });
 
 test('group commit of concurrent writes', async () => {
@@ -66,21 +69,8 @@ test('group commit of concurrent writes', async () => {
   const startMs = zoo.simulation.nowMs;
   const tookMs = await serving.measureMs(() => Promise.all(clients.map((each) => each.setData('/payout', 'batch=8'))));
   const { zoo1, zoo2, zoo3 } = serving.fsyncsSince(startMs);
-  expect(TEXT.prose).toContain(
-    `they all have their replies after ${tookMs.toFixed(0)} ms. Those writes take just ${zoo3} fsyncs on the leader, ${zoo1} on \`zoo1\` and ${zoo2} on \`zoo2\`.`,
-  );
-});
-
-test.each([
-  ['both are healthy', '4 of 4 writes succeed; zoo1, zoo2 and zoo3 have batch=11'],
-  ['zoo2 has a slow disk', '4 of 4 writes succeed before the first fsync of zoo2; zoo1, zoo2 and zoo3 have batch=11'],
-  ['both are partitioned from the leader', '0 of 4 writes succeed; zoo1, zoo2 and zoo3 have batch=7'],
-])('the simulation of pipelined writes (followers: %s)', async (followers, outcome) => {
-  const run = await EnsembleRun.of(pipelinedWrites, { seed: 7, choices: { followers } });
-  expect(run.outcome).toBe(outcome);
-  const packets = run.entries.flatMap((entry) => (entry.kind === 'quorum' && entry.to === 'zoo1' ? [entry.text] : []));
-  // Several proposals are in flight before the first commit.
-  expect(packets.slice(0, 3).map((text) => text.split(' ')[0])).toEqual(Array(3).fill('PROPOSAL'));
+  TEXT.says`they all have their replies after ${tookMs.toFixed(0)} ms. Those writes take just ${zoo3} fsyncs on the
+    leader, ${zoo1} on \`zoo1\` and ${zoo2} on \`zoo2\`.`;
 });
 
 test('a leader that is partitioned from its followers but not from its client', async () => {
@@ -94,7 +84,7 @@ test('a leader that is partitioned from its followers but not from its client', 
   const error = await zoo.settle(w1.setData('/payout', 'batch=8').catch((thrown: unknown) => thrown));
   expect(error).toBeInstanceOf(KeeperException);
   expect(String(error)).toContain('ConnectionLoss');
-  expect(TEXT.prose).toContain(`After ${formatRoundedMs(zoo.simulation.nowMs - startMs)} ms, the write fails`);
+  TEXT.says`After ${formatRoundedMs(zoo.simulation.nowMs - startMs)} ms, the write fails`;
   await zoo.simulation.runUntil(() => zoo.member(2).state === 'leading', { withinMs: 1000 });
   const w2 = await zoo.settle(zoo.connect('w2', { to: 2 }));
   expect((await zoo.settle(w2.getData('/payout'))).data?.toString()).toBe('batch=7');

@@ -57,18 +57,18 @@ async function measureWakeups(watched: string, waiting: string): Promise<string[
 }
 
 test('the herd effect table', async () => {
-  const rows = TEXT.table(
-    '| Waiters | Simple lock: wakeups | Simple lock: messages | Queue lock: wakeups | Queue lock: messages |',
-  );
   const measured: string[][] = [];
-  for (const [waiting = ''] of rows) {
+  for (const waiting of ['1', '3', '10', '100']) {
     const figures = [
       ...(await measureWakeups('the lock', waiting)),
       ...(await measureWakeups('their predecessor', waiting)),
     ];
     measured.push([waiting, ...figures.map((figure) => formatThousands(Number(figure)))]);
   }
-  expect(rows).toEqual(measured);
+  TEXT.hasTable(
+    '| Waiters | Simple lock: wakeups | Simple lock: messages | Queue lock: wakeups | Queue lock: messages |',
+    measured,
+  );
   expect(TEXT.answerTo('A hundred workers wait for this lock')).toBe('About 13,000');
 });
 
@@ -77,7 +77,6 @@ const runPausedHolder = (w1: string, bank = 'accepts every order'): Promise<Ense
 
 test('the timeline of the paused lock holder', async () => {
   const { entries, outcome } = await runPausedHolder('does not check');
-  const rows = TEXT.table('| Time (ms) | Machine | Event |');
   const events = entries.flatMap((entry) => {
     if (!('machine' in entry)) return [];
     const { atMs, machine, text } = entry;
@@ -86,13 +85,14 @@ test('the timeline of the paused lock holder', async () => {
     if (entry.kind === 'freeze') return [[formatRoundedMs(atMs), machine, 'pauses']];
     return entry.kind === 'program' && /^(acquires|pays)/.test(text) ? [[formatRoundedMs(atMs), machine, text]] : [];
   });
-  const plain = rows.map((row) => row.map((cell) => cell.replace(/^`(\w+)`$/, '$1')));
-  const expectedRows = events.map(([atMs, machineName, text = '']) => [
-    atMs,
-    machineName,
-    text.replace(/ for (w\d), token.*/, ' for `$1`'),
-  ]);
-  expect(plain).toEqual(expectedRows);
+  TEXT.hasTable(
+    '| Time (ms) | Machine | Event |',
+    events.map(([atMs, machine, text = '']) => [
+      atMs,
+      `\`${machine}\``,
+      text.replace(/ for (w\d), token.*/, ' for `$1`'),
+    ]),
+  );
   expect(outcome).toBe('batch 8 is paid 2 times');
 });
 

@@ -42,19 +42,23 @@ const formatStats = ({ failed, p99LatencyMs }: RequestStats): string =>
 
 test('latency and failures by strategy', async () => {
   const rows: string[][] = [];
-  let requestCount = 0;
+  const runs = new Map<string, RequestStats>();
   for (const strategy of Object.keys(strategies) as StrategyName[]) {
     const row = [`\`${strategy}\``];
     const weights = strategy.startsWith('weighted') ? { w1: 5, w2: 5, w3: 1 } : undefined;
     for (const trouble of ['is healthy', 'is five times as slow', 'crashes'] as const) {
       const stats = await runLoad(await startServer(), { trouble, options: { strategy }, weights });
       row.push(formatStats(stats));
-      requestCount = stats.total;
+      runs.set(`${strategy}, w3 ${trouble}`, stats);
     }
     rows.push(row);
   }
-  expect(TEXT.table('| Strategy | All healthy | `w3` is five times as slow | `w3` crashes |')).toEqual(rows);
-  expect(TEXT.prose).toContain(`${formatThousands(requestCount)} requests in 20 seconds`);
+  TEXT.hasTable('| Strategy | All healthy | `w3` is five times as slow | `w3` crashes |', rows);
+  const { total = Number.NaN, p99LatencyMs = Number.NaN } = runs.get('random, w3 is healthy') ?? {};
+  TEXT.says`two shops send ${formatThousands(total)} requests in 20 seconds`;
+  TEXT.says`the 99th percentile is ${formatRoundedMs(p99LatencyMs)} ms with a random pick`;
+  TEXT.says`In the simulation, ${runs.get('roundRobin, w3 is five times as slow')?.failed} requests fail.`;
+  TEXT.says`\`random\` loses ${runs.get('random, w3 crashes')?.failed} requests`;
 });
 
 test('one cycle of smooth weighted round robin', () => {
@@ -71,9 +75,7 @@ test('one cycle of smooth weighted round robin', () => {
     credits = raised.map((credit, index) => (candidates[index] === picked ? credit - 8 : credit));
     return [`${call + 1}`, format(raised), `\`${picked.instance.id}\``, format(credits)];
   });
-  expect(TEXT.table('| Call | Credits after adding the weights | Picked | Credits after subtracting 8 |')).toEqual(
-    rows,
-  );
+  TEXT.hasTable('| Call | Credits after adding the weights | Picked | Credits after subtracting 8 |', rows);
 });
 
 test('when each component learns that a worker has crashed', async () => {
@@ -104,8 +106,9 @@ test('when each component learns that a worker has crashed', async () => {
       poll();
     },
   });
-  expect(TEXT.table('| Time (s) | Component | Event |').map(([seconds, observer]) => [seconds, observer])).toEqual(
-    rows,
+  TEXT.hasTable(
+    '| Time (s) | Component | Event |',
+    rows.map((cells) => [...cells, null]),
   );
 });
 
@@ -126,7 +129,7 @@ test('calls succeed during a ZooKeeper outage', async () => {
   expect([...lists]).toEqual([3]);
   expect(failed).toBe(0);
   expect(TEXT.answerTo('ZooKeeper is down for 15 seconds')).toBe('All three workers');
-  expect(TEXT.prose).toContain(`${formatThousands(total)} requests in 40 seconds, and none failed`);
+  TEXT.says`our shops sent ${formatThousands(total)} requests in 40 seconds, and none failed`;
   // Confirm that the clients lost their sessions and reconnected.
   const ids = zoo.transcript.entries.filter(({ text }) => text.startsWith('connected timeout'));
   expect(ids).toHaveLength(10);
@@ -135,7 +138,7 @@ test('calls succeed during a ZooKeeper outage', async () => {
 test('failures without a cooldown', async () => {
   const options = { strategy: 'random', restMs: 0 } as const;
   const { failed } = await runLoad(await startServer(), { trouble: 'crashes', options });
-  expect(TEXT.prose).toContain(`Without a cooldown, ${failed} requests`);
+  TEXT.says`Without a cooldown, ${failed} requests`;
 });
 
 test('balancing on load figures that the workers publish', async () => {
@@ -167,14 +170,14 @@ test('balancing on load figures that the workers publish', async () => {
       await runWithPublishedLoad('twoChoices', everyMs),
     ]);
   }
-  expect(TEXT.table('| Publishing interval | Least loaded | Two choices |')).toEqual(rows);
+  TEXT.hasTable('| Publishing interval | Least loaded | Two choices |', rows);
 });
 
 test('many callers with little traffic each', async () => {
   const countFailures = async (strategy: StrategyName): Promise<number> =>
     (await runLoad(await startServer(), { trouble: 'is five times as slow', options: { strategy }, shops: 50 })).failed;
   const [random, twoChoices] = [await countFailures('random'), await countFailures('twoChoices')];
-  expect(TEXT.prose).toContain(`${twoChoices} failed requests, compared with ${random} for \`random\``);
+  TEXT.says`then has ${twoChoices} failed requests, compared with ${random} for \`random\``;
 });
 
 test('load imbalance by number of virtual nodes', () => {
@@ -195,7 +198,7 @@ test('load imbalance by number of virtual nodes', () => {
     formatThousands(points),
     `${busiest(points).toFixed(1)} times its share`,
   ]);
-  expect(TEXT.table('| Virtual nodes per worker | Load on the busiest of ten workers |')).toEqual(rows);
+  TEXT.hasTable('| Virtual nodes per worker | Load on the busiest of ten workers |', rows);
 
   const [ids = []] = groups;
   const moved = (ownerIn: (ids: readonly string[]) => (key: string) => string | undefined): string => {
@@ -208,5 +211,5 @@ test('load imbalance by number of virtual nodes', () => {
   });
   const byRemainder = moved((all) => (key) => all[Number(key.split(' ')[1]) % all.length]);
   expect(TEXT.answerTo('One of ten workers leaves')).toContain(byRing);
-  expect(TEXT.prose).toContain(`moves ${byRemainder} of the keys`);
+  TEXT.says`moves ${byRemainder} of the keys`;
 });

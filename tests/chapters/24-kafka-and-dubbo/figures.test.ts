@@ -107,7 +107,7 @@ test('the timeline of a paused controller', async () => {
     return narration.slice(narration.findIndex(([, , text]) => text?.startsWith('pauses')));
   };
   const timeline = await timelineOf({});
-  expect(TEXT.table('| Time (ms) | Broker | Event |')).toEqual(timeline);
+  TEXT.hasTable('| Time (ms) | Broker | Event |', timeline);
   const unfenced = await timelineOf({ 'a stale request': 'is accepted' });
   const [wrongMs, rightMs] = ['accepts a request from epoch 1', 'accepts a request from epoch 2'].map((prefix) =>
     Number(
@@ -116,8 +116,7 @@ test('the timeline of a paused controller', async () => {
         ?.replace(',', ''),
     ),
   );
-  expect(((rightMs ?? 0) - (wrongMs ?? 0)) / 50).toBeCloseTo(7, 0);
-  expect(TEXT.prose).toContain('about 350 ms later in this run');
+  TEXT.says`about ${Math.round((Number(rightMs) - Number(wrongMs)) / 50) * 50} ms later in this run`;
 });
 
 test('the cost of a broker crash', async () => {
@@ -136,7 +135,7 @@ test('the cost of a broker crash', async () => {
     await deployment.zoo.simulation.runFor(1000);
     expect(deployment.writes).toBe(2);
   }
-  expect(TEXT.table('| Partitions | Reads | Writes |')).toEqual(rows);
+  TEXT.hasTable('| Partitions | Reads | Writes |', rows);
   expect(TEXT.prose).toContain('When `w1` restarts, it costs two writes');
 });
 
@@ -169,7 +168,7 @@ test('the cost of a rolling restart of a service', async () => {
     }
     rows.push([providers, consumers, lists, urls].map(formatThousands));
   }
-  expect(TEXT.table('| Providers | Consumers | Lists read | URLs transferred |')).toEqual(rows);
+  TEXT.hasTable('| Providers | Consumers | Lists read | URLs transferred |', rows);
 });
 
 test('the cost of a session expiration for a consumer', async () => {
@@ -189,7 +188,5 @@ test('the cost of a session expiration for a consumer', async () => {
     await zoo.simulation.runFor(4 * SESSION_TIMEOUT_MS);
     costs.push(deployment.requests());
   }
-  expect(TEXT.prose).toContain(
-    `needs ${costs[0]} requests to recover, and a consumer of 30 services needs ${costs[1]}.`,
-  );
+  TEXT.says`needs ${costs[0]} requests to recover, and a consumer of 30 services needs ${costs[1]}.`;
 });

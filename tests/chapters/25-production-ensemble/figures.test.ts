@@ -111,7 +111,7 @@ test('write latency by server placement', async () => {
     }
     rows.push([name, ...times]);
   }
-  expect(TEXT.table('| Placement | Write at the leader | Write at a follower |')).toEqual(rows);
+  TEXT.hasTable('| Placement | Write at the leader | Write at a follower |', rows);
 });
 
 test('write downtime after a leader failure', async () => {
@@ -134,8 +134,8 @@ test('write downtime after a leader failure', async () => {
     rows.push([`${tickTimeMs}`, `${syncLimitTicks}`, ...pauses]);
   }
   const header = "| `tickTime` | `syncLimit` | Leader's process is killed | Leader's machine is unreachable |";
-  expect(TEXT.table(header)).toEqual(rows);
-  expect(TEXT.prose).toContain(`The pause is ${Number.parseFloat(rows[0]?.[2] ?? '')} seconds in the simulator`);
+  TEXT.hasTable(header, rows);
+  TEXT.says`The pause is ${Number.parseFloat(rows[0]?.[2] ?? '')} seconds in the simulator`;
 });
 
 test('the number of failovers by restart order', async () => {
@@ -156,8 +156,8 @@ test('the number of failovers by restart order', async () => {
     newLeaders.push(leaders.length - 1);
   }
   const [first, second] = newLeaders;
-  expect(TEXT.prose).toContain(`the order \`zoo1\`, \`zoo2\`, \`zoo3\` causes ${first} failover.`);
-  expect(TEXT.prose).toContain(`The order \`zoo3\`, \`zoo2\`, \`zoo1\` causes ${second}, because`);
+  TEXT.says`the order \`zoo1\`, \`zoo2\`, \`zoo3\` causes ${first} failover.`;
+  TEXT.says`The order \`zoo3\`, \`zoo2\`, \`zoo1\` causes ${second}, because`;
 });
 
 /** `zoo1` stops after batch 7, batch 8 is committed without it, and then `zoo3` loses its disk. */

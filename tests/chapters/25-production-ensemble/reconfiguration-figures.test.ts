@@ -36,7 +36,7 @@ test('the quorums before, during and after a reconfiguration', () => {
     const set = new Set(ids.map((id) => serverId(BigInt(id))));
     return [ids.map((id) => `zoo${id}`).join(', '), ...phases.map((each) => (each.containsQuorum(set) ? 'yes' : 'no'))];
   });
-  expect(TEXT.table('| Servers | Quorum before | Quorum during | Quorum after |')).toEqual(rows);
+  TEXT.hasTable('| Servers | Quorum before | Quorum during | Quorum after |', rows);
   proves('ZB-10');
 });
 
@@ -53,9 +53,7 @@ test('the messages when a server joins', async () => {
   const admin = await serving.client('admin', 1);
   const startMs = zoo.simulation.nowMs;
   await zoo.settle(admin.reconfigure({ joining: [line(4)] }));
-  expect(TEXT.fenceAfter('the first change produces these messages')).toEqual(
-    summarizeMessages(serving.rowsSince(startMs)),
-  );
+  TEXT.hasFence('the first change produces these messages', summarizeMessages(serving.rowsSince(startMs)));
 });
 
 test('observers cannot all be promoted at once', async () => {

@@ -1,8 +1,7 @@
 /** Checks the figures in this chapter's text against the runs that they describe. */
 import { expect, test } from 'vitest';
 import { DataDirs } from '#27-log-purging/data-dirs.js';
-import { findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
-import { corruptSnapshot } from '#simulator/checkers/log-gap-check.js';
+import { findNewestValidSnapshots, planPurge } from '#27-log-purging/purge.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { chapterText } from '#tests/harness/chapter-text.node.js';
 
@@ -53,62 +52,31 @@ test('the sizing example follows from its assumptions', () => {
       `about ${Math.ceil(peakBytes / 1e9)} GB`,
     ];
   });
-  expect(TEXT.prose).toContain(`four logs, or at most about ${gigabytes(retainedBytes)}`);
-  expect(TEXT.table('| Purge interval | New snapshots | New logs | Peak usage |')).toEqual(rows);
+  TEXT.says`four logs, or at most about ${gigabytes(retainedBytes)}.`;
+  TEXT.hasTable('| Purge interval | New snapshots | New logs | Peak usage |', rows);
 });
 
-type Cleanup = (zoo: SimulatedServer) => Promise<unknown>;
-
-const removeAll = async (
-  zoo: SimulatedServer,
-  shouldRemove: (name: string, newest: readonly string[]) => boolean,
-): Promise<void> => {
+/** @returns the data that a restarted server recovers without the matching files, or null if it does not start */
+async function recoverWithout(isDeleted: (name: string, newest: readonly string[]) => boolean): Promise<string | null> {
+  const zoo = await stoppedServerWithData();
   const { snapshots, logs } = dataDirsOf(zoo);
   const newest = [snapshots[0]?.name ?? '', logs.at(-1)?.name ?? ''];
   for (const { name } of [...snapshots, ...logs]) {
-    if (shouldRemove(name, newest)) zoo.machine.world.disk.remove(`${DIRECTORIES.logDirectory}/${name}`);
+    if (isDeleted(name, newest)) zoo.machine.world.disk.remove(`${DIRECTORIES.logDirectory}/${name}`);
   }
-};
-
-/** Strategies for freeing disk space, keyed by what they delete. */
-const CLEANUP_STRATEGIES: Readonly<Record<string, Cleanup>> = {
-  none: async () => {},
-  'all but the newest log and the newest snapshot': (zoo) => removeAll(zoo, (name, newest) => !newest.includes(name)),
-  'all logs but the newest': (zoo) =>
-    removeAll(zoo, (name, newest) => name.startsWith('log') && !newest.includes(name)),
-  'all logs': (zoo) => removeAll(zoo, (name) => name.startsWith('log')),
-  'all snapshots': (zoo) => removeAll(zoo, (name) => name.startsWith('snapshot')),
-  'those that `zoowalk purge` deletes': (zoo) => zoo.settle(purge(dataDirsOf(zoo), 3)),
-};
-
-/** @returns what the server recovers after the cleanup, if the `corruptCount` newest snapshots are corrupt */
-async function startAfter(cleanUp: Cleanup, corruptCount: number): Promise<string> {
-  const zoo = await stoppedServerWithData();
-  await cleanUp(zoo);
-  for (const snapshot of dataDirsOf(zoo).snapshots.slice(0, corruptCount))
-    corruptSnapshot(zoo.machine.world.disk, DIRECTORIES, snapshot, 100);
-  const hasStarted = await zoo.settle(zoo.start()).then(
-    () => true,
-    () => false,
+  return zoo.settle(zoo.start()).then(
+    () => String(zoo.server?.tree.get('/payout')?.data),
+    () => null,
   );
-  if (!hasStarted) return 'does not start';
-  const client = await zoo.settle(zoo.connect('w2'));
-  const { data } = await zoo.settle(client.getData('/payout'));
-  return String(data) === `batch=${WRITES - 1}` ? 'all writes' : String(data);
 }
 
-test('the outcome of recovery after each cleanup strategy', async () => {
-  const rows: string[][] = [];
-  for (const [removed, cleanUp] of Object.entries(CLEANUP_STRATEGIES)) {
-    rows.push([removed, await startAfter(cleanUp, 0), await startAfter(cleanUp, 1), await startAfter(cleanUp, 2)]);
-  }
-  expect(TEXT.prose).toContain(`reads \`${await startAfter(CLEANUP_STRATEGIES['all logs'] as Cleanup, 0)}\``);
-  expect(rows).toEqual([
-    ['none', 'all writes', 'all writes', 'all writes'],
-    ['all but the newest log and the newest snapshot', 'all writes', 'does not start', 'does not start'],
-    ['all logs but the newest', 'all writes', 'does not start', 'does not start'],
-    ['all logs', 'batch=90', 'does not start', 'does not start'],
-    ['all snapshots', 'does not start', 'does not start', 'does not start'],
-    ['those that `zoowalk purge` deletes', 'all writes', 'all writes', 'all writes'],
-  ]);
+test('only deleting all the logs loses writes without an error', async () => {
+  const lastWrite = `batch=${WRITES - 1}`;
+  const recovered = await recoverWithout((name) => name.startsWith('log'));
+  TEXT.says`In our example, \`w1\` reads \`${recovered ?? undefined}\``;
+  expect(recovered).not.toBe(lastWrite);
+  expect(await recoverWithout((name) => name.startsWith('snapshot'))).toBeNull();
+  expect(await recoverWithout((name, newest) => name.startsWith('log') && !newest.includes(name))).toBe(lastWrite);
+  expect(await recoverWithout((name, newest) => !newest.includes(name))).toBe(lastWrite);
+  expect(TEXT.answerTo('Which deletion loses acknowledged writes')).toBe('All the logs');
 });

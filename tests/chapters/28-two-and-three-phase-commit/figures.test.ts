@@ -48,12 +48,13 @@ test('the message trace of one transaction', async () => {
   const trace = cluster.nodes.entries.map((entry) =>
     entry.kind === 'protocolMessage' ? `${entry.from} → ${entry.to}: ${entry.text}` : `${entry.machine} ${entry.text}`,
   );
-  expect(TEXT.fenceAfter('Here is a complete run')).toEqual(trace);
+  TEXT.hasFence('Here is a complete run', trace);
 });
 
 test('two-phase commit blocks when the coordinator crashes', async () => {
   const crashPoints = { 'sending every PREPARE': 3, 'logging the commit': 4, 'sending COMMIT to `bank1`': 5 };
-  expect(TEXT.table('| `w1` crashes after | `bank1` | `bank2` | `ledger` | Outcome once `w1` restarts |')).toEqual(
+  TEXT.hasTable(
+    '| `w1` crashes after | `bank1` | `bank2` | `ledger` | Outcome once `w1` restarts |',
     await rowsOf('two phases', crashPoints),
   );
 });
@@ -65,7 +66,8 @@ test('three-phase commit does not block when the coordinator crashes', async () 
     'sending every READY': 6,
     'logging the commit': 7,
   };
-  expect(TEXT.table('| `w1` crashes after | `bank1` | `bank2` | `ledger` | Final outcome |')).toEqual(
+  TEXT.hasTable(
+    '| `w1` crashes after | `bank1` | `bank2` | `ledger` | Final outcome |',
     await rowsOf('three phases', crashPoints),
   );
 });
@@ -87,5 +89,5 @@ test('the outcomes of a network partition at any moment', async () => {
     }
     counts.push([protocol === 'two phases' ? '2PC' : '3PC', ...Object.values(tally).map(String)]);
   }
-  expect(TEXT.table('| Protocol | All agree | Some are blocked | Some commit and some abort |')).toEqual(counts);
+  TEXT.hasTable('| Protocol | All agree | Some are blocked | Some commit and some abort |', counts);
 });

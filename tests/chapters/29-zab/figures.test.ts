@@ -21,12 +21,12 @@ test("the client's result and the write's fate when the leader crashes", async (
     expect(counts.reduce((sum, count) => sum + count)).toBe(SEEDS);
     rows.push([after, ...counts.map(String)]);
   }
-  expect(TEXT.table(`| \`zoo3\` crashes after | ${cases.join(' | ')} |`)).toEqual(rows);
+  TEXT.hasTable(`| \`zoo3\` crashes after | ${cases.join(' | ')} |`, rows);
   const afterSix = rows[3]?.slice(1).map(Number) as [number, number, number, number];
+  TEXT.says`In ${afterSix[2]} of those runs`;
   expect(Math.min(afterSix[0], afterSix[2], afterSix[3])).toBe(afterSix[3]);
   expect(Math.max(...afterSix)).toBe(afterSix[2]);
   expect(TEXT.answerTo('Which outcome is the most frequent')).toBe(
     'w1 gets ConnectionLoss, and the write is committed',
   );
-  expect(TEXT.prose).toContain(`In ${afterSix[2]} of those runs`);
 });

@@ -1,5 +1,5 @@
 /** Checks the figures in this chapter's text against the runs that it describes. */
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { MultiPaxosCluster } from '#simulator/cluster/protocols/multi-paxos-cluster.js';
@@ -22,7 +22,7 @@ test('the message trace of one decision', async () => {
   await cluster.nodes.start();
   cluster.server('zoo1')?.propose('w1 leads');
   await cluster.nodes.simulation.runFor(200);
-  expect(TEXT.fenceAfter('`zoo1` has no competition')).toEqual(traceOf(cluster));
+  TEXT.hasFence('`zoo1` has no competition', traceOf(cluster));
 });
 
 test('a new proposer adopts a value that may have been chosen', async () => {
@@ -36,7 +36,7 @@ test('a new proposer adopts a value that may have been chosen', async () => {
   const from = nodes.entries.length;
   cluster.server('zoo3')?.propose('w3 leads');
   await nodes.simulation.runFor(200);
-  expect(TEXT.fenceAfter('`zoo3` tries to propose')).toEqual(traceOf(cluster, from));
+  TEXT.hasFence('`zoo3` tries to propose', traceOf(cluster, from));
 });
 
 test('the cost of dueling proposers', async () => {
@@ -59,9 +59,7 @@ test('the cost of dueling proposers', async () => {
     }
     rows.push([String(count), (attempts / 100).toFixed(1), `${longestMs.toFixed(0)} ms`]);
   }
-  expect(TEXT.table('| Proposers | Average number of ballots | Longest time to a decision in 100 runs |')).toEqual(
-    rows,
-  );
+  TEXT.hasTable('| Proposers | Average number of ballots | Longest time to a decision in 100 runs |', rows);
 });
 
 /** Counts the messages between servers for one write, by type. */
@@ -117,7 +115,7 @@ test('the messages per write in Zab and Multi-Paxos', async () => {
       ]);
     }
   }
-  expect(TEXT.table('| Protocol | Messages for one write | Total |')).toEqual(rows);
+  TEXT.hasTable('| Protocol | Messages for one write | Total |', rows);
 });
 
 test('a gap in the Multi-Paxos log violates primary order', async () => {
@@ -133,7 +131,7 @@ test('a gap in the Multi-Paxos log violates primary order', async () => {
   await cluster.settle();
   nodes.crash('zoo1');
   await cluster.elect('zoo2');
-  expect(TEXT.fenceAfter('has this log')).toEqual(cluster.server('zoo2').log);
+  TEXT.hasFence('has this log', cluster.server('zoo2').log);
   const { invariant, details } = cluster.findViolation('zoo2') ?? {};
-  expect(TEXT.fenceAfter('Given this log')).toEqual([`${invariant}: ${details}`]);
+  TEXT.hasFence('Given this log', [`${invariant}: ${details}`]);
 });

@@ -43,7 +43,7 @@ test('unanimity blocks where a quorum does not', async () => {
   }
   const header =
     '| A commit needs | Median write latency | With one follower paused for five seconds | With one follower crashed |';
-  expect(TEXT.table(header)).toEqual(rows);
+  TEXT.hasTable(header, rows);
 });
 
 /** Retries until the write succeeds. */
@@ -79,5 +79,5 @@ test('the table of three outstanding proposals', () => {
     proposals.processAck(serverId(BigInt(server)), zxid(BigInt(number)));
     return [`\`zoo${server}\` acknowledges ${number}`, committed.splice(0).join(' and ') || 'none'];
   });
-  expect(TEXT.table('| ACK received by the leader | Transactions committed |')).toEqual(rows);
+  TEXT.hasTable('| ACK received by the leader | Transactions committed |', rows);
 });

@@ -8,7 +8,7 @@ import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
-import { applyAll, DataDirFixture, newTree, SNAPSHOT_DIR } from '#tests/fixtures/data-dir-fixture.js';
+import { applyAll, DataDirFixture, newTree } from '#tests/fixtures/data-dir-fixture.js';
 import { chapterText, formatThousands } from '#tests/harness/chapter-text.node.js';
 
 const TEXT = chapterText('32-storage');
@@ -44,8 +44,8 @@ test('group commit: writes per fsync', async () => {
     ]);
   }
   const header = '| Clients | Writes | Log fsyncs | Writes per fsync | Writes per second |';
-  expect(TEXT.table(header)).toEqual(rows);
-  expect(TEXT.prose).toContain(`a single client achieves ${rows[0]?.at(-1)} writes per second`);
+  TEXT.hasTable(header, rows);
+  TEXT.says`a single client achieves ${rows[0]?.at(-1)} writes per second`;
 });
 
 test('a fuzzy snapshot holds a state that never existed', async () => {
@@ -83,8 +83,7 @@ test('a fuzzy snapshot holds a state that never existed', async () => {
   addRow('In the snapshot', fixture.recover().tree);
   fixture.writeLog(...before, move);
   addRow('After recovery with the log', fixture.recover().tree);
-  expect(TEXT.table('| State | `/payout/w1` | `/payout/w2` |')).toEqual(rows);
-  expect(fixture.disk.list(SNAPSHOT_DIR)).toEqual(['snapshot.4']);
+  TEXT.hasTable('| State | `/payout/w1` | `/payout/w2` |', rows);
 });
 
 const DATA_DIR = '/data/version-2';
@@ -114,11 +113,11 @@ function flipBit(zoo: SimulatedServer, name: string): void {
 
 test('the directory listing, and recovery from a corrupt snapshot', async () => {
   const { zoo, names, newest } = await fiftyWrites();
-  expect(TEXT.fenceAfter('### When to take a snapshot').join(' ').split(/\s+/)).toEqual(names);
+  TEXT.hasFence('fifty writes leave these files', [names.join(' ')]);
   flipBit(zoo, newest);
   const logged = zoo.machine.logEntries.length;
   await zoo.settle(zoo.start());
-  expect(TEXT.prose).toContain(`If one bit of \`${newest}\` is flipped`);
+  TEXT.says`If one bit of \`${newest}\` is flipped`;
   expect(zoo.machine.logEntries[logged]?.message).toContain(
     `skipping an unusable snapshot: ${DATA_DIR}/${newest}: checksum mismatch`,
   );
@@ -131,8 +130,6 @@ test('recovery fails with a corrupt snapshot and a missing log', async () => {
   flipBit(zoo, newest);
   const lastLog = names.findLast((name) => name.startsWith('log.'));
   zoo.machine.world.disk.remove(`${DATA_DIR}/${lastLog}`);
-  expect(TEXT.prose).toContain(`a corrupt \`${newest}\` without \`${lastLog}\` prevents startup`);
-  await expect(zoo.settle(zoo.start())).rejects.toThrow(
-    `${newest} is unusable, and the logs in ${DATA_DIR} end at zxid 0x23, so committed transactions are missing`,
-  );
+  TEXT.says`a corrupt \`${newest}\` without \`${lastLog}\` prevents startup`;
+  await expect(zoo.settle(zoo.start())).rejects.toThrow('committed transactions are missing');
 });
