@@ -95,8 +95,8 @@ test('two workers increment the same counter, over 100 seeds', async () => {
     return counts;
   };
   const any = await sums('any');
-  const format = (count = 0): string => (count === 1 ? 'only one' : `${count}`);
-  TEXT.says`with seeds 0 to 99, the result was 10 in ${any[10]} runs, 20 in ${any[20]} and 30 in ${format(any[30])}.`;
+  const correct = `30 in ${any[30] === 1 ? 'only one' : (any[30] ?? 'none')}`;
+  TEXT.says`with seeds 0 to 99, the result was 10 in ${any[10]} runs, 20 in ${any[20]} and ${correct}.`;
   expect(Object.keys(await sums('as read'))).toEqual(['30']);
 });
 

@@ -111,7 +111,7 @@ test('rereading after each event with a one-shot watch', async () => {
     ${others.map((each) => each.join(' in ')).join(', and ')}.
     The last value was ${[...last].join(' or ')} in every run.`;
   const { events = 0, read = [] } = runs[7] ?? {};
-  const times = ['never', 'once', 'twice', 'three times'][events];
+  const times = ['never', 'once', 'twice'][events] ?? `${NUMBERS[events]} times`;
   TEXT.says`With seed 7, it was notified ${times}, and read ${read.join(', ').replace(/, (\d+)$/, ' and $1')}.`;
   const range = `${Math.min(...counts.keys())} to ${Math.max(...counts.keys())}`;
   expect(TEXT.answerTo('w2 has read it with a one-shot watch')).toBe(
@@ -124,7 +124,8 @@ test('rereading after each event with a persistent watch', async () => {
   const { events = 0, read = [] } = runs[7] ?? {};
   expect(runs.every((run) => run.events === events)).toBe(true);
   TEXT.says`With a persistent watch, \`w2\` received ${events} events in each of 100 runs`;
-  TEXT.says`with seed 7 it read ${read.join(', ')}, because`;
+  const skipped = ['100', '200', '300', '400'].filter((value) => !read.includes(value));
+  TEXT.says`with seed 7 it read ${[...read, `because ${skipped.join(' and ')}`].join(', ')} had been overwritten`;
 });
 
 type Subscribe = (client: ZooKeeper, apply: (value: string) => void) => Promise<void>;

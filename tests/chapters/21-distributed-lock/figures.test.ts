@@ -69,7 +69,9 @@ test('the herd effect table', async () => {
     '| Waiters | Simple lock: wakeups | Simple lock: messages | Queue lock: wakeups | Queue lock: messages |',
     measured,
   );
-  expect(TEXT.answerTo('A hundred workers wait for this lock')).toBe('About 13,000');
+  const messages = formatThousands(Math.round(Number(measured.at(-1)?.[2]?.replace(',', '')) / 1000) * 1000);
+  TEXT.says`The simulator counts about ${messages}.`;
+  expect(TEXT.answerTo('A hundred workers wait for this lock')).toBe(`About ${messages}`);
 });
 
 const runPausedHolder = (w1: string, bank = 'accepts every order'): Promise<EnsembleRun> =>
