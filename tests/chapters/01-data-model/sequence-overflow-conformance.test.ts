@@ -1,3 +1,7 @@
+/**
+ * Conformance tests for sequence number overflow after 2^31 child creates, run against both Zoowalk and Apache
+ * ZooKeeper.
+ */
 import { Buffer } from 'node:buffer';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -13,6 +17,7 @@ import { openSession } from '#tests/clients/raw-session.node.js';
 import { createNode, createRequest, deleteRequest, statOf } from '#tests/clients/requests.js';
 import { describeServers } from '#tests/harness/describe-servers.js';
 import { proves } from '#tests/harness/proves.js';
+import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 
 const MAX_SEQUENCE = 2 ** 31 - 1;
 
@@ -29,7 +34,7 @@ async function writeSnapshot(dataDir: string, cversion: number): Promise<void> {
 }
 
 describeServers('the maximum sequence number', (server) => {
-  const dataDir = '';
+  const dataDir = suiteDirectory();
 
   test('is reused by every later create, and wraps to negative numbers within a multi', async () => {
     await writeSnapshot(dataDir, MAX_SEQUENCE - 1);
