@@ -9,7 +9,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';

@@ -8,7 +8,7 @@ import type { TxnHeader } from '#05-jute/records/txn.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { sessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/transactions/txn.js';
 import {
   describeTree,
   type ModelNodeKind,

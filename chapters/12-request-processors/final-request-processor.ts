@@ -11,7 +11,7 @@
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { ReadOperation, WriteOperation } from '#12-request-processors/operations/operation.js';
 import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';

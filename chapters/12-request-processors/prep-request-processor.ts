@@ -12,7 +12,7 @@
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import type { PrimaryState } from '#12-request-processors/operations/replica-state.js';
 import type { Request } from '#12-request-processors/request.js';

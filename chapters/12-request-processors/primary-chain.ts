@@ -13,7 +13,7 @@ import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { looksLikeTtl } from '#01-data-model/znode/ephemeral-owner.js';
 import { hex, NO_SESSION, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { firstUnusedSessionId } from '#09-session-creation/first-unused-id.js';
 import { type Session, SessionTracker } from '#11-session-buckets/session-tracker.js';
 import { ContainerManager, type ContainerSettings } from '#12-request-processors/containers/container-manager.js';

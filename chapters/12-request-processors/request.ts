@@ -6,7 +6,7 @@ import { type Identities, NO_IDENTITIES } from '#03-acl/access-control.js';
 import type { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { Operation } from '#12-request-processors/operations/operation.js';
 import type { RequestOrder } from '#12-request-processors/request-order.js';

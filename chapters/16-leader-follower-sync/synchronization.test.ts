@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { planSync, type SyncPlan } from '#16-leader-follower-sync/synchronization.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { proves } from '#tests/harness/proves.js';
 
 /** `2.3` is transaction 3 of epoch 2. */

@@ -10,7 +10,7 @@
 import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
-import { encodeTransaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
@@ -30,7 +30,7 @@ import { encodeRevalidateResult, type SessionTimeout } from '#29-zab/channel/pac
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberLog } from '#29-zab/member/member-log.js';
 import type { RequestPacket, RevalidatePacket } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 export interface Proposal extends LoggedTxn {
   readonly request: Request;

@@ -9,7 +9,7 @@ import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import { receiveSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';

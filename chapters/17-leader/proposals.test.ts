@@ -7,7 +7,7 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { serverId } from '#14-leader-election/servers/server-id.js';
 import { Proposals } from '#17-leader/proposals.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { proves } from '#tests/harness/proves.js';
 
 const SERVERS = ['participant', 'participant', 'participant', 'observer'].map(

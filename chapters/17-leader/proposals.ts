@@ -24,7 +24,7 @@ import { encodePacket } from '#29-zab/channel/packet-codec.js';
 import { epochOf } from '#29-zab/epochs.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
 /**

@@ -21,7 +21,7 @@ import {
   type RevalidateReplyPacket,
   type SyncPacket,
 } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 /** Serves observers from this follower (chapter 19). Their requests share its connection to the leader. */
 export interface ObserverRelay {

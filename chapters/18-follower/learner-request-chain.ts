@@ -12,7 +12,7 @@
 import type { Buffer } from 'node:buffer';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import { firstUnusedSessionId } from '#09-session-creation/first-unused-id.js';
 import { nextSessionId } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
@@ -25,7 +25,7 @@ import { decodeRevalidateResult, encodePacket, encodeSessions, toRequestPacket }
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { createMemberReport } from '#29-zab/member/member-report.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
 /** The connection to the leader, or to the observer master that relays to it. */

@@ -7,7 +7,7 @@ import type { MasterAddress, Upstream } from '#18-follower/leader-connector.js';
 import type { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { MemberLog } from '#29-zab/member/member-log.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 /** What distinguishes a follower from an observer. */
 export interface LearnerBehavior {

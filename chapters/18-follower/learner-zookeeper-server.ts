@@ -6,7 +6,7 @@
  */
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
-import { peekTxnTimeMs } from '#06-network-protocol/txn.js';
+import { peekTxnTimeMs } from '#06-network-protocol/transactions/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { Upstream } from '#18-follower/leader-connector.js';
 import { LearnerRequestChain } from '#18-follower/learner-request-chain.js';

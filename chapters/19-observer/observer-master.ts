@@ -15,7 +15,7 @@ import { invariant } from '#00-introduction/invariant.js';
 import type { Listener, Timer } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { isReconfigTxn } from '#06-network-protocol/txn.js';
+import { isReconfigTxn } from '#06-network-protocol/transactions/txn.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { FORWARDED_BUDGET_BYTES } from '#17-leader/health/learner-throttle.js';
 import type {
@@ -51,7 +51,7 @@ import {
   type RevalidateReplyPacket,
   type SyncPacket,
 } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
 export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {

@@ -18,7 +18,7 @@ import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/pa
 import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { type HandshakePacket, PacketType } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { shuffled } from '#runtime/shuffled.js';
 
 /** With `syncEnabled=false`, the log is fsynced about once a second, in large batches. */

@@ -15,7 +15,7 @@
 import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { FileHeader } from '#05-jute/records/persistence.js';
-import { type Transaction, writeTransaction } from '#06-network-protocol/txn.js';
+import { type Transaction, writeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 
 /** "ZKLG" */

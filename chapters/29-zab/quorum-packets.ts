@@ -39,7 +39,7 @@ import type { Buffer } from 'node:buffer';
 import type { Id } from '#05-jute/records/data.js';
 import { type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 /**
  * The phases that follow an election. In discovery, a quorum agrees on a new epoch. In synchronization, it persists the

@@ -9,7 +9,7 @@
 
 import { invariant } from '#00-introduction/invariant.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
 /** The leader skipped or reordered a transaction. Continuing would make this server diverge. */

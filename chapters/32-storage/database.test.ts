@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { type Disk, DiskError } from '#00-introduction/world.js';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
 import type { Database } from '#32-storage/database.js';

@@ -14,9 +14,8 @@ import type { DataTree } from '#01-data-model/data-tree.js';
 import type { NodeStoreOptions } from '#01-data-model/node-store.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { Autopurge } from '#27-log-purging/purge.js';
-import { CommittedLog, type LoggedTxn } from '#32-storage/committed-log.js';
 import { maxStoredBytes } from '#32-storage/database/data-files.js';
 import type { ResolvedSettings } from '#32-storage/database/database-settings.js';
 import { DatabaseStats } from '#32-storage/database/database-stats.js';
@@ -24,11 +23,17 @@ import { historySources } from '#32-storage/database/history-sources.js';
 import { recoverUpTo } from '#32-storage/database/recover-data.js';
 import { compareHistories } from '#32-storage/discarded/history-relation.js';
 import { DivergenceCheck } from '#32-storage/divergence-check.js';
+import { CommittedLog, type LoggedTxn } from '#32-storage/history/committed-log.js';
+import {
+  beginReplacement,
+  finishReplacement,
+  REPLACEMENT_PREFIX,
+  truncateLog,
+} from '#32-storage/history/truncate-log.js';
 import type { RecoveryResult } from '#32-storage/recovery.js';
 import { Snapshotter } from '#32-storage/snapshotter.js';
 import type { StartupFindings } from '#32-storage/startup/startup-findings.js';
 import { applyTransaction, recordSessionId, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
-import { beginReplacement, finishReplacement, REPLACEMENT_PREFIX, truncateLog } from '#32-storage/truncate-log.js';
 import { TxnHistory } from '#32-storage/txn-log/txn-history.js';
 import { TxnLog } from '#32-storage/txn-log.js';
 

@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { Database } from '#32-storage/database.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
 import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';

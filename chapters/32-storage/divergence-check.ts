@@ -11,7 +11,7 @@ import type { DataTree } from '#01-data-model/data-tree.js';
 import { explainByPathCharset, pathCharsetCaveat } from '#01-data-model/digest/path-charset.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 
 /** Limits how often a difference is examined and logged, because every transaction is a mismatch once the trees differ. */
 const LOG_INTERVAL_MS = 60_000;

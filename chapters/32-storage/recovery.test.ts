@@ -6,7 +6,7 @@ import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { encodeEntry } from '#20-data-files/txn-log-format.js';

@@ -4,7 +4,7 @@ import { applyTxn, type TxnResult } from '#01-data-model/apply-txn.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { recordEpochBoundary } from '#32-storage/txn-log/epoch-boundaries.js';
 
 /** A tree, and the timeouts of the sessions that were open at the same zxid. */

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { Disk } from '#00-introduction/world.js';
-import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { TxnLog, type TxnLogSettings } from '#32-storage/txn-log.js';

@@ -6,7 +6,7 @@ import { PathMap } from '#01-data-model/path-map.js';
 import { ErrorCode, errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, type SessionId, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { type ChangeRecord, newRecord } from '#12-request-processors/change-record.js';
 import { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
 import type { Attempt } from '../runner/checks/attempt.js';

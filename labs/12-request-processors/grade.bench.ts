@@ -6,7 +6,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { nextRecord } from '#12-request-processors/change-record.js';
 import { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
 import { slope } from '../runner/checks/bench-checks.js';

@@ -1,10 +1,10 @@
 /** Random leader and learner histories, and the packets that synchronize them. */
 
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { SyncTarget } from '#16-leader-follower-sync/synchronization.js';
 import { PacketType, packetName } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';

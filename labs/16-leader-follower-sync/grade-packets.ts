@@ -4,7 +4,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { decodeTransaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';

@@ -2,7 +2,7 @@
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { SyncPlan } from '#16-leader-follower-sync/synchronization.js';
 import { epochOf } from '#29-zab/epochs.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { oneOf } from '../runner/checks/comparison.js';

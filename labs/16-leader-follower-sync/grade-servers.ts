@@ -2,14 +2,14 @@
 import { Buffer } from 'node:buffer';
 import { sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, encodeTransaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction, encodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { Epochs } from '#29-zab/epochs.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { DatabaseSettings } from '#32-storage/database/database-settings.js';
 import type { Database } from '#32-storage/database.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { QuorumTranscript } from '#simulator/cluster/ensemble/quorum-transcript.js';

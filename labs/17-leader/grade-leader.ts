@@ -7,7 +7,7 @@ import type { ProposalSink, Proposals } from '#17-leader/proposals.js';
 import { Membership } from '#25-production-ensemble/membership.js';
 import { peekRecord } from '#29-zab/channel/packet-codec.js';
 import { packetName } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { describeEnsemble, THREE_VOTERS } from '../runner/checks/quorum-kinds.js';
 import { fingerprintOf } from '../runner/checks/search.js';

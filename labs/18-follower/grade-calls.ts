@@ -1,6 +1,6 @@
 /** Random sequences of client requests and leader packets on two servers. */
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { exists } from '#12-request-processors/operations/reads.js';
 import { newRequest } from '#tests/fixtures/processor-fixtures.js';
 import type { Attempt } from '../runner/checks/attempt.js';

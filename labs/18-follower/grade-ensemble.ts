@@ -2,7 +2,7 @@
 import { errorCodeName } from '#06-network-protocol/error-codes.js';
 import { type SessionId, sessionId } from '#06-network-protocol/ids.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
-import { encodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import { exists, sync } from '#12-request-processors/operations/reads.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';

@@ -6,13 +6,13 @@ import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { ExistsResponse } from '#05-jute/records/proto.js';
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { Request } from '#12-request-processors/request.js';
 import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { newState, TestRequester } from '#tests/fixtures/processor-fixtures.js';
 import { type Link, PATH, type Upstream } from './grade-leader.js';
 

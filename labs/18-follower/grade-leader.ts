@@ -5,7 +5,7 @@ import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { type SessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { decodePacket } from '#29-zab/channel/packet-codec.js';
 import { PacketType, type RequestPacket, type RevalidatePacket } from '#29-zab/quorum-packets.js';
 import { Fifo } from '#runtime/fifo.js';

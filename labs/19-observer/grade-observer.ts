@@ -8,7 +8,7 @@ import { peekRecord } from '#29-zab/channel/packet-codec.js';
 import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { type InformAndActivatePacket, PacketType, packetName } from '#29-zab/quorum-packets.js';
 import { OutOfOrderError, PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 

@@ -4,7 +4,7 @@ import type { Disk, DiskFile, Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { INCOMPLETE_SNAPSHOT_PHRASE, MISMATCH_PHRASE } from '#01-data-model/digest/digest-verifier.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { RecoverySettings } from '#32-storage/database/data-files.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { DryRunDisk } from '#runtime/dry-run-disk.js';

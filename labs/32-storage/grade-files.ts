@@ -4,7 +4,7 @@ import { DiskError, type Log } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { type SessionId, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/transactions/txn.js';
 import {
   type LogFileName,
   parseLogName,

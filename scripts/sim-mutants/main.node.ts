@@ -35,7 +35,7 @@ const STORAGE_FILES = [
   '32-storage/snapshot-task.ts',
   '32-storage/snapshotter.ts',
   '32-storage/tree-view.ts',
-  '32-storage/truncate-log.ts',
+  '32-storage/history/truncate-log.ts',
   '32-storage/txn-log.ts',
   '32-storage/startup/make-durable.ts',
 ];

@@ -7,8 +7,8 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';
 import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import { decodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 /** The state of a znode from one transaction until the next one that changes it. */

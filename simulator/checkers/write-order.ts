@@ -5,7 +5,7 @@
 import type { ConnectResponse, ReplyHeader } from '#05-jute/records/proto.js';
 import { hex, NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/transactions/txn.js';
 import type { CommittedHistory } from '#simulator/checkers/committed-history.js';
 import type { Violation } from '#simulator/checkers/zab-checker.js';
 import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';

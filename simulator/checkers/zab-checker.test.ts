@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { encodeTransaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { serverId } from '#14-leader-election/servers/server-id.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { ZabChecker } from '#simulator/checkers/zab-checker.js';
 import type { ZabEvent } from '#simulator/checkers/zab-event.js';
 import { createNode } from '#tests/fixtures/sample-log.js';

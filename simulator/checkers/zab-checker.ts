@@ -8,10 +8,10 @@
  */
 import { hex, NO_SESSION, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { encodeTransaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { epochOf } from '#29-zab/epochs.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { CommittedHistory } from '#simulator/checkers/committed-history.js';
 import type { ZabEvent } from '#simulator/checkers/zab-event.js';
 

@@ -3,11 +3,11 @@
  * it sends: `instrumentMember` sits between a role and its database.
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
-import { encodeTransaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Database } from '#32-storage/database.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { intercept, withOverrides } from '#simulator/cluster/ensemble/with-overrides.js';
 
 export type ZabEvent = {

@@ -38,8 +38,8 @@ describeSite('a source page', (site) => {
         expect(await page.locator('code[data-named]').evaluate(isInView)).toBe(true);
         await page.goBack();
       }
-      await link("'#32-storage/committed-log.js'").click();
-      await page.getByRole('heading', { name: 'chapters/32-storage/committed-log.ts' }).waitFor();
+      await link("'#32-storage/history/committed-log.js'").click();
+      await page.getByRole('heading', { name: 'chapters/32-storage/history/committed-log.ts' }).waitFor();
     });
   });
 

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { ReplyHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, encodeTransaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction, encodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { extractExchanges } from '#simulator/cluster/server/exchanges.js';
 import type { PacketEntry, TranscriptEntry } from '#simulator/cluster/server/transcript.js';
 import { waitForRecovery } from '#tests/faults/availability.node.js';

@@ -5,7 +5,7 @@
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { serverId } from '#14-leader-election/servers/server-id.js';
 import { epochOf } from '#29-zab/epochs.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { checkSessions } from '#simulator/checkers/session-checker.js';
 import { type Violation, ZabChecker } from '#simulator/checkers/zab-checker.js';
 import { extractExchanges, ReplyViolation } from '#simulator/cluster/server/exchanges.js';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { DiskError } from '#00-introduction/world.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
-import { encodeTransaction } from '#06-network-protocol/txn.js';
+import { encodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { logsFrom, sortLogNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';

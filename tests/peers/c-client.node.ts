@@ -7,8 +7,6 @@ import { assertInstalled, cClientBinary, peers } from '#tests/peers/peers.node.j
 import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#tests/processes/interactive-process.node.js';
 
-export const isCClientInstalled = (): boolean => peers.cClient.isInstalled();
-
 /**
  * Runs one command, such as `get /a`. All output goes to `stderr`, and the exit code is always 0, so look for `rc = `.
  * @throws {Error} (as a rejection) if the client is not installed or hangs

@@ -4,8 +4,6 @@ import { assertInstalled, peers, systemPython } from '#tests/peers/peers.node.js
 import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#tests/processes/interactive-process.node.js';
 
-export const isKazooInstalled = (): boolean => peers.kazoo.isInstalled();
-
 /**
  * Runs a program in which `client`, a started KazooClient, and `port` are defined. The client is stopped afterward.
  * @throws {Error} (as a rejection) if kazoo is not installed, or the program fails or hangs; the message includes its

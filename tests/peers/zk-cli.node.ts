@@ -14,8 +14,6 @@ export interface ZkCliOptions {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-export const isZkCliInstalled = (): boolean => peers.zkCli.isInstalled();
-
 /**
  * Sends the commands, one per line, then `quit`, and waits for the exit. The exit code is that of the last command
  * before `quit`.

@@ -5,7 +5,7 @@ const THE_CREATE = { zxid: '0x2' };
 const THE_SESSION = { zxid: '0x1' };
 const FORMAT = '20-data-files/txn-log-format.ts';
 const READER = '20-data-files/txn-log-reader.ts';
-const TXN = '06-network-protocol/txn.ts';
+const TXN = '06-network-protocol/transactions/txn.ts';
 
 export default {
   chapter: 20,

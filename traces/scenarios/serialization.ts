@@ -143,7 +143,7 @@ export default {
         show: { zxid: 'hdr.zxid', "parent's cversion": 'txn.parentCVersion' },
       },
       ours: {
-        file: '06-network-protocol/txn.ts',
+        file: '06-network-protocol/transactions/txn.ts',
         at: 'writeTransaction',
         show: { zxid: 'transaction.header.zxid', "parent's cversion": 'transaction.body.record.parentCVersion' },
       },

@@ -10,7 +10,7 @@ import { AdHash, nodeDigest } from '#01-data-model/digest/tree-digest.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_SESSION, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { DivergenceCheck } from '#32-storage/divergence-check.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import { proves } from '#tests/harness/proves.js';

@@ -36,7 +36,7 @@ import {
   yesOrNo,
 } from '#07-standalone-startup/config/value-types.js';
 import { MIN_RETAIN_COUNT } from '#27-log-purging/purge.js';
-import { MIN_COMMIT_LOG_COUNT } from '#32-storage/committed-log.js';
+import { MIN_COMMIT_LOG_COUNT } from '#32-storage/history/committed-log.js';
 
 /** All settings, in the order in which they are resolved and listed. The defaults match Apache ZooKeeper 3.9. */
 export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {

@@ -4,7 +4,7 @@
  */
 import type { AccessControl } from '#03-acl/access-control.js';
 import type { ACL } from '#05-jute/records/data.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 
 export class AclBudget {
   private readonly access: AccessControl;

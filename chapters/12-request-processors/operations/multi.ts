@@ -9,7 +9,7 @@ import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { type MultiResult, type MultiStep, readMultiRequest, writeMultiResponse } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { isContainer, isCreateMode, isTtl } from '#06-network-protocol/znode/create-mode.js';
 import { AclBudget } from '#12-request-processors/operations/acl-budget.js';
 import { check } from '#12-request-processors/operations/check.js';

@@ -10,7 +10,7 @@ import type { Watcher } from '#02-watch/watch-manager.js';
 import type { Identities } from '#03-acl/access-control.js';
 import type { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { PrimaryState, ReplicaState } from '#12-request-processors/operations/replica-state.js';
 

@@ -9,7 +9,7 @@ import type { ACL } from '#05-jute/records/data.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 
 /** Covers the header, a stat, and the queued request itself. */
 const BYTES_PER_REPLY = 256;

@@ -7,7 +7,7 @@ import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Stat } from '#05-jute/records/data.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { StatCache } from '#12-request-processors/replies/stat-cache.js';
 
 const create = (path: string, dataBytes = 0): TxnBody => ({

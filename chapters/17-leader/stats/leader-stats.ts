@@ -4,13 +4,13 @@
  * @apache server.quorum.LeaderZooKeeperServer#dumpMonitorValues
  */
 
-import { peekTxnTimeMs } from '#06-network-protocol/txn.js';
+import { peekTxnTimeMs } from '#06-network-protocol/transactions/txn.js';
 import type { LearnerStats, RoleReport } from '#12-request-processors/request-chain.js';
 import { AckLatencyTracker } from '#17-leader/health/ack-latency-tracker.js';
 import type { LearnerProgress } from '#17-leader/learner-handler.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { createMemberReport } from '#29-zab/member/member-report.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { Summary } from '#runtime/summary.js';
 
 export class LeaderStats {

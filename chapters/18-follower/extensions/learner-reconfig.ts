@@ -14,7 +14,7 @@
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, isReconfigTxn } from '#06-network-protocol/txn.js';
+import { decodeTransaction, isReconfigTxn } from '#06-network-protocol/transactions/txn.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
@@ -35,7 +35,7 @@ import {
   PacketType,
   type ProposalPacket,
 } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 /** One instance per connection to a leader. */
 export class LearnerReconfig {

@@ -7,12 +7,12 @@
 import type { Buffer } from 'node:buffer';
 import { hex, type SessionId } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, hasTxnType } from '#06-network-protocol/txn.js';
+import { decodeTransaction, hasTxnType } from '#06-network-protocol/transactions/txn.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { decodeRevalidateResult } from '#29-zab/channel/packet-codec.js';
 import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 /** The leader accepts these through any server. */
 const HARMLESS_OPCODES: readonly number[] = [OpCode.sync, OpCode.closeSession];

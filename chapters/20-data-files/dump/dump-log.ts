@@ -4,7 +4,7 @@
  * @apache server.persistence.TxnLogToolkit
  */
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { formatHex, formatRecord } from '#20-data-files/dump/format-record.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';

@@ -1,6 +1,6 @@
 /** The errors for corrupt or unreadable transaction logs, with advice on how to recover. */
 import { ArchiveError } from '#04-serialization/binary-archive.js';
-import { TxnError } from '#06-network-protocol/txn.js';
+import { TxnError } from '#06-network-protocol/transactions/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import type { ByteWindow } from '#20-data-files/io/byte-source.js';
 import type { LogTail } from '#20-data-files/torn-tail.js';

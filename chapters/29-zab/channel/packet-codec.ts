@@ -11,7 +11,7 @@ import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { Id } from '#05-jute/records/data.js';
 import { LearnerInfo, QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex, NO_ZXID, type SessionId, sessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { peekTxnZxid } from '#06-network-protocol/txn.js';
+import { peekTxnZxid } from '#06-network-protocol/transactions/txn.js';
 import type { Request } from '#12-request-processors/request.js';
 import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { ChannelError } from '#29-zab/channel/quorum-channel.js';
@@ -30,7 +30,7 @@ import {
   type RequestPacket,
   type ZabPacket,
 } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { readLongAt, writeLongAt } from '#runtime/long-halves.js';
 
 /** The type, the zxid and the length of the payload. */

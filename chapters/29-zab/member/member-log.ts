@@ -6,8 +6,8 @@
  */
 import { type BatchSettings, TunedSyncProcessor } from '#12-request-processors/flush/tuned-sync-processor.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Database } from '#32-storage/database.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 /**
  * How far a log or a follower may fall behind the committed transactions. That much waits in memory for it. Beyond the

@@ -9,7 +9,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import type { ZxidDigest } from '#01-data-model/digest/tree-digest.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { PrefetchedFile, type ReadableFile } from '#20-data-files/io/prefetched-file.js';
 import { decompress } from '#20-data-files/io/snapshot-compression.js';

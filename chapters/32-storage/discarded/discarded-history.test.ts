@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { Database } from '#32-storage/database.js';
 import { listDiscardedFiles, prefixOf } from '#32-storage/discarded/discarded-history.js';
 import { compareHistories } from '#32-storage/discarded/history-relation.js';

@@ -6,9 +6,9 @@
 
 import { type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { type DataDirectories, finishReplacement } from '#32-storage/history/truncate-log.js';
 import { removeUnfinishedSnapshots } from '#32-storage/snapshot-task.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
-import { type DataDirectories, finishReplacement } from '#32-storage/truncate-log.js';
 import { parentDirectory } from '#runtime/disk-path.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 

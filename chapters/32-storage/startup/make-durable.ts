@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import type { Disk } from '#00-introduction/world.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
-import type { DataDirectories } from '#32-storage/truncate-log.js';
+import type { DataDirectories } from '#32-storage/history/truncate-log.js';
 
 const CHUNK_BYTES = 0x2_0000;
 /** Far more than one group commit and the padding after it. A log can be gigabytes long. */

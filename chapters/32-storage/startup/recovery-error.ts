@@ -1,5 +1,5 @@
 /** The errors that stop recovery, each with advice for the operator. */
-import type { DataDirectories } from '#32-storage/truncate-log.js';
+import type { DataDirectories } from '#32-storage/history/truncate-log.js';
 
 /** The data on disk cannot be used as it is. The message explains what to do. */
 export class RecoveryError extends Error {

@@ -7,9 +7,9 @@
 import type { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { ENTRY_OVERHEAD_BYTES, encodeEntry, encodeSerializedEntry } from '#20-data-files/txn-log-format.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
 
 const INITIAL_BYTES = 0x1_0000;

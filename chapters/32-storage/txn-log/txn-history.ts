@@ -8,7 +8,7 @@ import type { ByteRange, Disk } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { logsFrom, sortLogNames } from '#20-data-files/file-names.js';
 import { readEntries, TxnLogCursor } from '#20-data-files/io/txn-log-cursor.js';
-import type { CommittedLog, LoggedTxn } from '#32-storage/committed-log.js';
+import type { CommittedLog, LoggedTxn } from '#32-storage/history/committed-log.js';
 import type { LogIndex } from '#32-storage/txn-log/log-index.js';
 import { isMissingFile } from '#runtime/missing-file.js';
 

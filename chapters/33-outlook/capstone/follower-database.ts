@@ -3,7 +3,7 @@
  * state machine sees it complete at once: all its later effects, including messages, wait in a queue until it has.
  */
 import { hex } from '#06-network-protocol/ids.js';
-import { decodeTransaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberLog } from '#29-zab/member/member-log.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';

@@ -10,7 +10,7 @@
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 /** A zxid is a bigint: the epoch in the upper 32 bits, and a counter in the lower. `zxid(value)` converts a bigint. */
 export { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';

@@ -17,7 +17,7 @@ import type { TxnDigest } from '#05-jute/records/txn.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { type ChangeRecord, nextRecord, recordFromTree } from '#12-request-processors/change-record.js';
 
 export { type ChangeRecord, newRecord, nextRecord } from '#12-request-processors/change-record.js';

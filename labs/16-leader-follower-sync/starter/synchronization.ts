@@ -19,14 +19,14 @@
  * An Apache learner that has synchronized but logged nothing since reports the start of its epoch, with the counter 0.
  *
  * The first ACK promises that this server will vote with the leader's history, so all of it must be durable before that
- * ACK is sent. `chapters/32-storage/truncate-log.ts` does the truncation.
+ * ACK is sent. `chapters/32-storage/history/truncate-log.ts` does the truncation.
  *
  * @apache server.quorum.LearnerHandler#syncFollower, server.quorum.Learner#syncWithLeader
  */
 // @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import { invariant } from '#00-introduction/invariant.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
-import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import { receiveSnapshot, sendSnapshot } from '#16-leader-follower-sync/snapshot-stream.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
 import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
@@ -41,8 +41,8 @@ import {
   type SyncPacket,
 } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
 import type { Database } from '#32-storage/database.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 // ------------------------------------------------------------------------------------------- the leader's side

@@ -11,7 +11,7 @@
 import type { Buffer } from 'node:buffer';
 import { BinaryInputArchive, DEFAULT_MAX_ELEMENT_BYTES } from '#04-serialization/binary-archive.js';
 import { hex, NO_ZXID } from '#06-network-protocol/ids.js';
-import { readTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { readTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
 import { corruptLogError, TxnLogError, toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';

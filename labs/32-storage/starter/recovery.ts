@@ -12,7 +12,7 @@ import { DataTree } from '#01-data-model/data-tree.js';
 import { DigestVerifier } from '#01-data-model/digest/digest-verifier.js';
 import { type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { logsFrom, type SnapshotFileName } from '#20-data-files/file-names.js';
 import { expectedNextZxid } from '#20-data-files/next-zxid.js';
 import { DataFiles, type LoadedSnapshot, type RecoverySettings } from '#32-storage/database/data-files.js';

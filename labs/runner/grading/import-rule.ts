@@ -11,7 +11,7 @@ export const LAB_LIBRARY: readonly string[] = [
   '#05-jute/records/data.js',
   '#06-network-protocol/error-codes.js',
   '#06-network-protocol/ids.js',
-  '#06-network-protocol/txn.js',
+  '#06-network-protocol/transactions/txn.js',
   '#14-leader-election/servers/server-id.js',
   '#runtime/deferred.js',
   '#runtime/fifo.js',

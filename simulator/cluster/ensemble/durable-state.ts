@@ -6,7 +6,7 @@ import { parseSnapshotName, sortLogNames, sortSnapshotNames, VERSION_DIR } from 
 import { FILE_HEADER_BYTES } from '#20-data-files/txn-log-format.js';
 import { nextConfigPath } from '#25-production-ensemble/configuration-files.js';
 import { MEMBERSHIP_FILE } from '#25-production-ensemble/reconfig/membership-file.js';
-import { REPLACEMENT_PREFIX } from '#32-storage/truncate-log.js';
+import { REPLACEMENT_PREFIX } from '#32-storage/history/truncate-log.js';
 import type { ZabChecker } from '#simulator/checkers/zab-checker.js';
 import { ZOO_CFG } from '#simulator/cluster/ensemble/config-on-disk.js';
 import type { SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';

@@ -4,7 +4,7 @@
  */
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { decodeTransaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { ExtendedLeader } from '#17-leader/extensions/extended-leader.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { Database } from '#32-storage/database.js';

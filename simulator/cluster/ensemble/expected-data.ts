@@ -6,7 +6,7 @@ import { DataNode } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { CONFIG_PATH } from '#01-data-model/znode/reserved-paths.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 
 export class ExpectedData {

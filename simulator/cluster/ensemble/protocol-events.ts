@@ -5,7 +5,7 @@
 import type { ConnectRequest, RequestHeader } from '#05-jute/records/proto.js';
 import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { isReconfigTxn, type Transaction } from '#06-network-protocol/txn.js';
+import { isReconfigTxn, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import { INCOMPLETE_MARKER } from '#32-storage/discarded/discarded-history.js';
 import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';

@@ -11,7 +11,7 @@ import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archi
 import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, type TxnBody } from '#06-network-protocol/txn.js';
+import { decodeTransaction, type TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { SNAPSHOT_SIGNATURE } from '#16-leader-follower-sync/snapshot-stream.js';
 import { decodePacket } from '#29-zab/channel/packet-codec.js';
 import { PacketType, packetName } from '#29-zab/quorum-packets.js';

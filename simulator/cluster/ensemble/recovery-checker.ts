@@ -9,7 +9,7 @@
  */
 import { DataTree } from '#01-data-model/data-tree.js';
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
-import { decodeTransaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { maxElementBytes } from '#07-standalone-startup/config/server-config.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { type ResolvedSettings, resolveSettings } from '#32-storage/database/database-settings.js';

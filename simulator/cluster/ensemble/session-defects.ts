@@ -4,7 +4,7 @@ import { BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binar
 import { SetWatches } from '#05-jute/records/proto.js';
 import { type SessionId, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { CnxnServer } from '#07-standalone-startup/server-cnxn.js';
 import { defectiveRoles, type EnsembleDefect } from '#simulator/cluster/ensemble/defect-injection.js';
 import { withOverrides } from '#simulator/cluster/ensemble/with-overrides.js';

@@ -7,7 +7,7 @@
 import { ttlMsOf } from '#01-data-model/znode/ephemeral-owner.js';
 import { hex, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { Database } from '#32-storage/database.js';
 import { hasFailed } from '#simulator/checkers/write-order.js';
 import type { ReportViolation } from '#simulator/checkers/zab-checker.js';

@@ -2,7 +2,7 @@ import { Buffer } from 'node:buffer';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
-import { writeTransaction } from '#06-network-protocol/txn.js';
+import { writeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';

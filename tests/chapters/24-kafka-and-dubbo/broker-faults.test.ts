@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';
 import { Broker } from '#24-kafka-and-dubbo/broker.js';
 import type { LeaderAndIsrRequest } from '#24-kafka-and-dubbo/controller.js';

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/transactions/txn.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';

@@ -10,7 +10,7 @@ import type { ACL } from '#05-jute/records/data.js';
 import { FileHeader } from '#05-jute/records/persistence.js';
 import { hex } from '#06-network-protocol/ids.js';
 import { OpCode, opCodeName } from '#06-network-protocol/opcodes.js';
-import { decodeTransaction, type TxnBody } from '#06-network-protocol/txn.js';
+import { decodeTransaction, type TxnBody } from '#06-network-protocol/transactions/txn.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
 import { toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';

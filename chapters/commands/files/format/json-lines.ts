@@ -1,7 +1,7 @@
 /** Formats logs and snapshots as JSON Lines. 64-bit integers become hexadecimal strings, and data becomes base64. */
 import { Buffer } from 'node:buffer';
 import { opCodeName } from '#06-network-protocol/opcodes.js';
-import type { TxnBody } from '#06-network-protocol/txn.js';
+import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { formatHex, formatIsoTime } from '#20-data-files/dump/format-record.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';

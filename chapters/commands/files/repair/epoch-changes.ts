@@ -6,7 +6,7 @@ import { applyTxn } from '#01-data-model/apply-txn.js';
 import { DigestVerifier } from '#01-data-model/digest/digest-verifier.js';
 import { ArchiveError } from '#04-serialization/binary-archive.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
-import { type Transaction, TxnError } from '#06-network-protocol/txn.js';
+import { type Transaction, TxnError } from '#06-network-protocol/transactions/txn.js';
 import type { PartialTree } from '#commands/files/repair/partial-tree.js';
 
 export interface EpochChange {

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction } from '#06-network-protocol/txn.js';
+import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { readPartialTree } from '#commands/files/repair/partial-tree.js';

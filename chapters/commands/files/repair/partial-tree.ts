@@ -11,7 +11,7 @@ import { RESERVED_PATHS } from '#01-data-model/znode/reserved-paths.js';
 import { OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
 import { NO_SESSION, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import type { Transaction, TxnBody } from '#06-network-protocol/txn.js';
+import type { Transaction, TxnBody } from '#06-network-protocol/transactions/txn.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { readSnapshot, type SnapshotVisitor } from '#20-data-files/snapshot-reader.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';

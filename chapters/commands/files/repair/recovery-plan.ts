@@ -10,7 +10,7 @@ import type { Disk } from '#00-introduction/world.js';
 import { DiskError } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
-import { decodeTransaction, type Transaction } from '#06-network-protocol/txn.js';
+import { decodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, TMP_EXTENSION } from '#20-data-files/epoch-file.js';
 import {
   logsFrom,
@@ -24,7 +24,7 @@ import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
-import { type DataDirectories, REPLACEMENT_PREFIX } from '#32-storage/truncate-log.js';
+import { type DataDirectories, REPLACEMENT_PREFIX } from '#32-storage/history/truncate-log.js';
 import { findReadableNodes } from '#commands/files/repair/corrupt-snapshot.js';
 import { type EpochChange, verifyEpochChanges } from '#commands/files/repair/epoch-changes.js';
 import { type EpochPlan, planEpochFiles } from '#commands/files/repair/epoch-files.js';

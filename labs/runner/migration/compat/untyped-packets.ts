@@ -10,7 +10,7 @@ import type { Zxid } from '#06-network-protocol/ids.js';
 import type { Request } from '#12-request-processors/request.js';
 import { encodePacket as encodeTypedPacket, peekRecord, toRequestPacket } from '#29-zab/channel/packet-codec.js';
 import { NO_PACKET_ZXID, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
-import type { LoggedTxn } from '#32-storage/committed-log.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 export function encodePacket(
   type: number,

@@ -11,7 +11,7 @@ import {
   type TxnBody,
   TxnError,
   writeTransaction,
-} from '#06-network-protocol/txn.js';
+} from '#06-network-protocol/transactions/txn.js';
 
 const int = fc.integer({ min: -0x8000_0000, max: 0x7fff_ffff });
 const long = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });

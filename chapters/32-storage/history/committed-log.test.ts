@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
-import { CommittedLog } from '#32-storage/committed-log.js';
+import { CommittedLog } from '#32-storage/history/committed-log.js';
 
 test("a leader's proposal is kept without its decoded request", () => {
   const log = new CommittedLog();
