@@ -126,7 +126,8 @@ export class FastLeaderElection implements QuorumCnxPeer {
   }
 
   protected beginAttempt(attempt: ElectionAttempt): void {
-    this.reporter.started(attempt.round.vote);
+    const { round } = attempt;
+    this.reporter.started(round.vote);
     this.sendNotifications(attempt);
     this.decideOrWait(attempt);
   }

@@ -13,7 +13,7 @@ const BROADCAST = {
 const OUR_VOTE = { round: 'round.electionEpoch', vote: 'round.vote.leader', zxid: 'round.vote.zxid' };
 const OUR_FIRST_BROADCAST = {
   file: ELECTION,
-  at: 'FastLeaderElection.lookForLeader',
+  at: 'FastLeaderElection.beginAttempt',
   calls: 'sendNotifications',
   show: OUR_VOTE,
 };

@@ -162,7 +162,7 @@ export default {
       },
       ours: {
         file: '15-fast-leader-election/fast-leader-election.ts',
-        at: 'FastLeaderElection.lookForLeader',
+        at: 'FastLeaderElection.beginAttempt',
         calls: 'sendNotifications',
         show: { round: 'round.electionEpoch', 'vote for': 'round.vote.leader' },
         when: { round: '2' },

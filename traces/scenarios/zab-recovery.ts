@@ -177,7 +177,7 @@ export default {
       },
       ours: {
         file: '15-fast-leader-election/fast-leader-election.ts',
-        at: 'FastLeaderElection.lookForLeader',
+        at: 'FastLeaderElection.beginAttempt',
         calls: 'sendNotifications',
         show: { epoch: 'round.vote.peerEpoch', 'last zxid': 'round.vote.zxid' },
         when: UNCOMMITTED,
