@@ -1,7 +1,9 @@
 /** `npm test`, `test:all` and `test:exhaustive`: run the checks and tests, then list what was omitted and print the totals. */
+
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
+import { formatTable } from '#runtime/table.js';
 import { missingPeersMessage, peersAreRequired } from '#tests/peers/peers.node.js';
 import { type PartResult, runPart } from './run-part.node.js';
 import { addCounts, formatCounts, ZERO_COUNTS } from './test-counts.js';
@@ -29,7 +31,10 @@ const program = new Command('npm test --')
   .option('--seed <seed>', 'run the property tests with another seed: an integer, or "random"', parseSeed)
   .addHelpText(
     'after',
-    `\nParts:\n${testParts.map((part) => `  ${part.name.padEnd(12)}${part.description}`).join('\n')}`,
+    `\nParts:\n${formatTable(
+      testParts.map(({ name, description }) => [name, description]),
+      { indent: '  ' },
+    ).join('\n')}`,
   )
   .action(async (filters: string[], options: Options) => {
     if (options.seed !== undefined) process.env.ZOOWALK_TEST_SEED = String(options.seed);

@@ -1,7 +1,7 @@
 /**
- * The second request processor. It makes transactions durable with group commit: requests that arrive during an fsync
- * are queued and written together, so the higher the load, the more transactions share each fsync. To flush is
- * to write and fsync one such batch. "Sync" here means fsync, not the client's `sync` operation.
+ * Makes transactions durable, between the prep and the final processor. It uses group commit: requests that arrive during
+ * an fsync are queued and written together, so the higher the load, the more transactions share each fsync. To flush is
+ * to write and fsync one such batch. "Sync" and "commit" here both mean that fsync, not a client's `sync` or Zab's COMMIT.
  *
  * Invariant: requests are passed on in zxid order, and only after their transactions are durable.
  *

@@ -9,6 +9,7 @@
  * is told.
  *
  * A server runs the subclass `ExtendedElection`, which adds special cases such as a changing membership or a lost disk.
+ * Some short methods here exist so that it can override them.
  *
  * @apache quorum.FastLeaderElection
  */
@@ -132,7 +133,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     this.decideOrWait(attempt);
   }
 
-  /** The voting rule: adopt and broadcast a better vote, or join a leader that a quorum already follows. */
+  /** Handles a vote: adopts and broadcasts a better one, or joins a leader that a quorum already follows. */
   protected onNotification(attempt: ElectionAttempt, sender: ServerId, vote: Vote): void {
     const { round } = attempt;
     if (vote.state === 'looking') {
@@ -210,6 +211,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
 
   private stateForLeader(leader: ServerId): PeerState {
     if (leader === this.peer.id) return 'leading';
+    // A participant is a voter.
     return this.peer.role === 'participant' ? 'following' : 'observing';
   }
 
@@ -222,7 +224,8 @@ export class FastLeaderElection implements QuorumCnxPeer {
   }
 
   protected process(sender: ServerId, notification: Notification): void {
-    if (this.attempt) this.onNotification(this.attempt, sender, notification.vote);
+    const { vote } = notification;
+    if (this.attempt) this.onNotification(this.attempt, sender, vote);
     this.reply(sender, notification);
   }
 
@@ -234,7 +237,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     this.sendNotification(sender, ownVote);
   }
 
-  /** A voter may always reply, and any other server only to pass on a newer list of servers. */
+  /** Null if no reply is due. A server that is not a voter replies only if it has a newer configuration. */
   protected voteToReplyWith(sender: ServerId, { vote, config }: Notification): Vote | null {
     const { peer, electorate } = this;
     const ownVote = this.attempt?.round.vote ?? peer.currentVote;
@@ -251,7 +254,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     for (const voter of this.electorate.otherVoters) this.sendNotification(voter, vote);
   }
 
-  /** If the last notifications are all still waiting to be sent, connects again instead. */
+  /** Sends the vote again. If none of the last notifications could be sent, reconnects instead. */
   protected resendNotifications(attempt: ElectionAttempt): void {
     if (this.connections.haveDelivered()) {
       this.reporter.resent(attempt.round.vote);
@@ -296,7 +299,7 @@ export class FastLeaderElection implements QuorumCnxPeer {
     const { peer, electorate } = this;
     const initialVote = vote ?? electorate.initialVote(this.candidacy, peer.role);
     const elector = { id: peer.id, verifiers: electorate.verifiers, initialVote };
-    // Wrap around, because another server can have pushed the round to the maximum value.
+    // Wrap around, because a faulty server can have pushed the round to the maximum value.
     return this.createRound(elector, BigInt.asIntN(64, electionEpoch));
   }
 

@@ -6,8 +6,10 @@
  *     broadcast         serve clients, and replicate their writes for as long as a quorum follows
  *
  * Each phase is a type, and the method that completes one phase returns the next. In the first two, the leader takes
- * its own steps and waits for a quorum, while one `LearnerHandler` per connection exchanges the packets. A server
- * runs the subclass `ExtendedLeader`, which adds what an operator can ask for, such as a new membership.
+ * its own steps and waits for a quorum, while one `LearnerHandler` per connection exchanges the packets. A
+ * *learner* is a follower or an observer.
+ *
+ * A server runs the subclass `ExtendedLeader`, which adds what an operator can ask for, such as a new membership.
  *
  * @apache server.quorum.Leader
  */
@@ -61,6 +63,7 @@ export class Leader implements Role, LearnerMaster {
     });
   }
 
+  /** @param acceptedEpoch the highest epoch that this server has promised to join (chapter 29, epochs.ts) */
   async run(acceptedEpoch: bigint = this.member.epochs.accepted): Promise<void> {
     const { member, leadership, learners } = this;
     // The leader is the first server to report its accepted epoch.
@@ -91,7 +94,7 @@ export class Leader implements Role, LearnerMaster {
     await this.broadcast(this.state);
   }
 
-  /** Completes once a quorum has accepted the new epoch. */
+  /** Completes once a quorum has accepted the new epoch. `NewEpoch` compares their histories with the leader's. */
   protected async discover({ proposedEpoch, deadline }: Discovery): Promise<Synchronization> {
     const { member, leadership } = this;
     const stateSummary = { epoch: member.epochs.current, zxid: member.database.lastAppendedZxid };
@@ -100,11 +103,12 @@ export class Leader implements Role, LearnerMaster {
     return { phase: 'synchronization', epoch, deadline };
   }
 
-  /** Completes once a quorum has acknowledged NEWLEADER, which commits the leader's whole history. */
+  /** Completes once a quorum has acknowledged NEWLEADER, the packet that ends the leader's history, which commits it. */
   private async synchronize({ epoch, deadline }: Synchronization): Promise<LeaderBroadcast> {
     const { member, leadership } = this;
     await leadership.unlessEnded(this.newEpoch.waitForNewLeaderAck(member.id));
-    // Zab needs no snapshot here, but Apache's leader takes one. It cannot be truncated, so ours waits for the quorum.
+    // Zab needs no snapshot here, but a new leader takes one. Zoowalk only: it waits until its history is committed,
+    // because transactions that are in a snapshot can no longer be discarded.
     await leadership.unlessEnded(member.database.snapshotter.takeIfChanged());
     deadline.cancel();
     return this.createBroadcast(epoch);
@@ -131,7 +135,10 @@ export class Leader implements Role, LearnerMaster {
     await this.keepLoggedProposals();
   }
 
-  /** Logged proposals are part of this server's history, and the next leader decides whether they survive. */
+  /**
+   * Logged proposals are part of this server's history, and the next leader decides whether they survive. They are applied
+   * although they are not committed, as a restart would replay them, because this server has stopped serving its clients.
+   */
   protected async keepLoggedProposals(): Promise<void> {
     const { state } = this;
     const { database, epochs } = this.member;

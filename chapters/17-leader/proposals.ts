@@ -1,6 +1,6 @@
 /**
- * The leader's side of Zab's broadcast, a two-phase commit without aborts (chapter 31). No server can refuse a
- * proposal: the only question is whether it will be durable.
+ * The leader's side of Zab's broadcast, a two-phase commit without aborts (chapter 31). A follower cannot refuse its
+ * leader's proposal: the only question is whether it will be durable.
  *
  *     `propose`      PROPOSAL →   every voter, including the leader, writes the transaction to its log
  *     `processAck`   ← ACK        the transaction is durable on the sender
@@ -8,7 +8,7 @@
  *
  * A `sync` is a client's request that its server catch up with the leader. But the others may have elected a new leader
  * and committed writes that this one has never seen. Zoowalk only: before it answers a `sync`, the leader confirms that
- * a quorum still follows it (`readBarrier`).
+ * a quorum still follows it (`readBarrier`). The commit rule does not depend on that part.
  *
  * Invariants:
  * - Transactions are committed in zxid order, without gaps, and only after a quorum has logged them.

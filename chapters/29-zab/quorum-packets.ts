@@ -1,5 +1,5 @@
 /**
- * The messages of Zab: every packet that a leader and a learner (a follower or an observer) exchange, as one union.
+ * What Zab guarantees, and its messages: every packet that a leader and a learner (a follower or an observer) exchange.
  *
  * Zab is an atomic broadcast: one leader puts the transactions in order, and every server applies them in that order. It
  * guarantees these safety properties, whichever servers crash and whichever connections break:

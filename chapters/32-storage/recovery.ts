@@ -9,7 +9,8 @@
  * transactions are idempotent, so applying them again in order gives the same tree.
  *
  * Invariant: the result contains every acknowledged transaction, and each transaction is applied completely or not at
- * all. Zoowalk only: recovery fails whenever the files show that some are missing. Apache's server often starts anyway.
+ * all, unless `isComplete` is false. Zoowalk only: recovery fails whenever the files show that some are missing. Apache's
+ * server often starts anyway.
  *
  * @apache server.persistence.FileTxnSnapLog#restore
  */
@@ -183,7 +184,7 @@ export class LogReplay {
       recordSessionId(this.lastSessions, header.clientId);
     if (header.zxid < this.firstZxid || header.zxid > this.upTo) return;
     checkNoGap(this.last, header.zxid, path);
-    // This can fail, for example on creating a znode that the snapshot already has. The rest of the replay corrects it.
+    // Its error code is ignored. If it creates a znode that the snapshot already has, the rest of the replay corrects that.
     applyTransaction(this.data, transaction);
     this.digests.onTxnApplied(header.zxid, digest, path);
     this.count++;
@@ -197,8 +198,8 @@ export class LogReplay {
 
 /**
  * Feeds the logs to `replay`. A log is named after its first zxid, so the first one needed is the last that starts at
- * or before `replay.firstZxid`. Zoowalk only: a torn write is tolerated in the last log alone, because the server
- * starts a new log only once the previous one is durable.
+ * or before `replay.firstZxid`. Zoowalk only: a half-written last entry is tolerated in the last log alone, because
+ * the server starts a new log only once the previous one is durable.
  *
  * @lab 32.4
  */

@@ -92,6 +92,7 @@ function renderContents(chapters: readonly Chapter[]): string {
 
 Each folder has a chapter of the book, the code that it walks through, and a README that lists those files in reading order.
 To read only the core, from the data tree to Zab, follow the [reading list](../ARCHITECTURE.md#a-reading-list-of-the-core).
+It ends with the [terms](../ARCHITECTURE.md#terms) that the code uses.
 
 | Chapter | Subject |
 |---|---|

@@ -29,6 +29,7 @@ const STORAGE_FILES = [
   '12-request-processors/sessions/expired-sessions.ts',
   '12-request-processors/sessions/local-sessions.ts',
   '12-request-processors/sync-request-processor.ts',
+  '12-request-processors/flush/tuned-sync-processor.ts',
   '27-log-purging/purge.ts',
   '32-storage/database.ts',
   '32-storage/recovery.ts',
@@ -53,7 +54,7 @@ const { sample, seeds, runs, only, storage } = new Command('npm run sim:mutants 
   .opts<{ sample: number; seeds: number; runs: number; only?: string[]; storage?: true }>();
 
 const rows = readFileSync('ARCHITECTURE.md', 'utf8').matchAll(
-  /^\| \d+ \| (?:Broadcast|Election|Recovery|The roles) \|.*?\((.+?)\)/gm,
+  /^\| \d+ \| (?:Broadcast|Election|A new leader|The roles) \|.*?\((.+?)\)/gm,
 );
 const paths = storage ? STORAGE_FILES.map((file) => `chapters/${file}`) : [...rows].map(([, path = '']) => path);
 const sources = new Map(paths.map((path) => [resolve(path), readFileSync(path, 'utf8')]));

@@ -3,9 +3,11 @@
  *
  * Exit codes: 0 passed, 1 a check failed, 2 wrong usage.
  */
+
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseCount, parseFile, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
+import { formatTable } from '#runtime/table.js';
 import { FAULT_NAMES, FAULTS, type FaultName } from '#tests/faults/faults.node.js';
 import { failureOf, formatProgress, formatReport } from '#tests/faults/report.js';
 import { type RoundProgress, type RoundResult, runRound } from '#tests/faults/round.node.js';
@@ -21,7 +23,10 @@ interface Options {
 
 const OUTPUT_DIRECTORY = projectPath('.scratch/faults');
 
-const faultList = FAULT_NAMES.map((name) => `  ${name.padEnd(23)}${FAULTS[name].summary}`).join('\n');
+const faultList = formatTable(
+  FAULT_NAMES.map((name) => [name, FAULTS[name].summary]),
+  { indent: '  ' },
+).join('\n');
 
 const command = new Command('npm run faults --')
   .description(

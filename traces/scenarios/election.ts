@@ -152,7 +152,7 @@ export default {
       },
       ours: {
         file: ELECTION,
-        at: 'FastLeaderElection.received',
+        at: 'FastLeaderElection.process',
         calls: 'onNotification',
         show: { from: 'sender', state: 'vote.state', vote: 'vote.leader', zxid: 'vote.zxid' },
         when: { from: '1' },
@@ -200,7 +200,7 @@ export default {
       apache: { ...BROADCAST, when: { vote: '1' } },
       ours: {
         file: ELECTION,
-        at: 'FastLeaderElection.onNotification',
+        at: 'FastLeaderElection.countVote',
         calls: 'sendNotifications',
         show: OUR_VOTE,
         when: { vote: '1' },

@@ -3,9 +3,9 @@
  * and whether they form a quorum. This file has no clock, timers or connections. `FastLeaderElection` owns those,
  * passes notifications in, and acts on the results.
  *
- * Servers vote in numbered *rounds* (`electionEpoch`, the logical clock). A looking server starts a round by voting for
- * itself. When it learns of a better candidate, it adopts that vote and broadcasts it. The best candidate therefore
- * spreads to all connected servers, until a quorum casts the same vote.
+ * Servers vote in numbered *rounds* (`electionEpoch`, the logical clock). A *looking* server, which has no leader, starts
+ * a round by voting for itself. When it learns of a better candidate, it adopts that vote and broadcasts it. The best
+ * candidate therefore spreads to all connected servers, until a quorum casts the same vote.
  *
  * Rounds are unrelated to Zab's epochs, and the winner is only a prospective leader until a quorum accepts its new
  * epoch. A `Vote` holds a candidate, a round and its sender's state, and travels in a *notification*. Two votes match

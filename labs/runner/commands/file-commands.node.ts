@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
-import { withImportRule } from '../grading/import-rule.js';
+import { withImportRule, withImportRuleOf } from '../grading/import-rule.js';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
@@ -20,7 +20,9 @@ export function diff(lab: Lab, flags: Flags): void {
     printWrapped(`${name} is identical to the starter.`);
     return;
   }
-  print(formatDiff(readText(projectWorkspace.starterFile(lab)), name, readText(path), terminalTheme(flags)));
+  const text = readText(path);
+  const starter = withImportRuleOf(text, readText(projectWorkspace.starterFile(lab)));
+  print(formatDiff(starter, name, text, terminalTheme(flags)));
 }
 
 export function reset(lab: Lab): void {

@@ -1,7 +1,8 @@
 import ts from 'typescript';
 import { expect, test } from 'vitest';
+import { importedModules } from '../migration/modules.js';
 import { findLab, loadLabs, projectWorkspace, readText } from '../project.node.js';
-import { hasImportRule, LAB_LIBRARY, withoutImportRule } from './import-rule.js';
+import { hasImportRule, LAB_LIBRARY, withImportRuleOf } from './import-rule.js';
 import { TypeRules } from './type-rules.js';
 
 const labs = await loadLabs();
@@ -21,11 +22,24 @@ test.each([
   ['#tests/harness/proves.js', false, false],
   ['node:fs', false, false],
 ])("%s: allowed in today's starter: %s; in a file from an earlier one: %s", (specifier, today, earlier) => {
-  expect([isAllowed(starter, specifier), isAllowed(withoutImportRule(starter), specifier)]).toEqual([today, earlier]);
+  expect([isAllowed(starter, specifier), isAllowed(withImportRuleOf('', starter), specifier)]).toEqual([
+    today,
+    earlier,
+  ]);
 });
 
 test('every starter has the rule', () => {
   expect(labs.filter((each) => !hasImportRule(readText(projectWorkspace.starterFile(each))))).toEqual([]);
+});
+
+test("no starter loses an import, which students' files may still have", async () => {
+  const lines = labs.map(
+    (each) => `${each.number}: ${importedModules(readText(projectWorkspace.starterFile(each))).join(' ')}\n`,
+  );
+  await expect(lines.join('')).toMatchFileSnapshot(
+    'starter-imports.txt',
+    'add a module that a starter no longer imports to LAB_LIBRARY, and then run: npm test -- import-rule --update',
+  );
 });
 
 test('labs/README.md lists the lab library', () => {

@@ -27,7 +27,9 @@ export const hasImportRule = (text: string): boolean => text.includes(TAG);
 /** Puts the rule after the file's header comment. */
 export const withImportRule = (starter: string): string => starter.replace('*/\n', `*/\n${RULE}`);
 
-export const withoutImportRule = (text: string): string => text.replace(RULE, '');
+/** The starter to compare a learner's file with: without the rule, if the file is from an earlier one. */
+export const withImportRuleOf = (text: string, starter: string): string =>
+  hasImportRule(text) ? starter : starter.replace(RULE, '');
 
 /** @param text the learner's file */
 export const mayImport = (text: string, specifier: string, starterImports: readonly string[]): boolean =>

@@ -2,12 +2,14 @@
  * Verifies a lab: its starter fails only on unwritten gaps, its gaps can be filled in order, its right answers get full
  * marks, and each wrong answer is caught by the check that it names.
  */
+
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { createStarter } from '../generate/gaps.js';
 import { linesToWrite } from '../generate/lab-table.js';
 import { solvedStarter } from '../generate/solved-starter.node.js';
 import { grade } from '../grading/grade.node.js';
+import { withImportRule } from '../grading/import-rule.js';
 import type { BlockingError } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
 import { migrateSource } from '../migration/migrate-source.node.js';
@@ -130,7 +132,7 @@ async function releasedCases(lab: Lab, whenRight: Expectation): Promise<VerifyCa
 
 function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
   const path = projectWorkspace.referenceFile(lab);
-  const reference = solvedStarter(projectWorkspace, lab);
+  const reference = withImportRule(solvedStarter(projectWorkspace, lab));
   const starter = readText(projectWorkspace.starterFile(lab));
   const ids = lab.manifest.gaps.map(({ id }) => id);
   return [
@@ -141,7 +143,7 @@ function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
     }),
     { name: REFERENCE_ANSWER, text: reference, expectation: { kind: 'reference' } },
     ...readRightAnswers(projectWorkspace, lab).map(
-      ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: whenRight }),
+      ({ name, text }): VerifyCase => ({ name: `right ${name}`, text: withImportRule(text), expectation: whenRight }),
     ),
     ...readWrongAnswers(projectWorkspace, lab).map(
       ({ name, text, caughtBy: by, message, gap, violates }): VerifyCase => {

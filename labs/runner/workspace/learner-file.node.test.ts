@@ -128,10 +128,13 @@ test('a stored pass of a file with CRLF and a byte order mark still counts', () 
   expect(isCurrentFilePassing(workspace, lab)).toBe(true);
 });
 
-test('an update does not restrict the imports of a file from an earlier starter', () => {
+test('the import rule is no change to a file from an earlier starter, and an update does not add it', () => {
   const earlier = `/** Header */\n${STARTER}`;
   setStarter(earlier);
   ensureLearnerFile(workspace, lab);
+  setStarter(withImportRule(earlier));
+  expect([isStarter(workspace, lab), hasNewStarter(workspace, lab)]).toEqual([true, false]);
+
   write(earlier.replace('seven', 'mine'));
   setStarter(withImportRule(earlier.replace('three', 'new')));
   update(workspace, lab);

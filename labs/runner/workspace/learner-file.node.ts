@@ -3,7 +3,7 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, relative } from 'node:path';
 import { diff3Merge } from 'node-diff3';
-import { hasImportRule, withoutImportRule } from '../grading/import-rule.js';
+import { withImportRuleOf } from '../grading/import-rule.js';
 import { detectEncoding, type Lab, LabError, readText, readWithLineEndings, type Workspace } from '../project.node.js';
 import { readMergeBase, saveMergeBase } from './progress.node.js';
 
@@ -61,12 +61,12 @@ export type UpdateResult =
 export function update(workspace: Workspace, lab: Lab): UpdateResult {
   const starter = readText(workspace.starterFile(lab));
   const base = readMergeBase(workspace, lab) ?? starter;
-  if (base === starter) return { kind: 'nothing new' };
+  if (!hasNewStarter(workspace, lab)) return { kind: 'nothing new' };
   const path = workspace.learnerFile(lab);
   const learnerSource = readWithLineEndings(path);
   let conflicts = 0;
   // An update must not forbid the imports that the file already has.
-  const forFile = (text: string): string[] => splitLines(hasImportRule(learnerSource) ? text : withoutImportRule(text));
+  const forFile = (text: string): string[] => splitLines(withImportRuleOf(learnerSource, text));
   const merged = diff3Merge(splitLines(learnerSource), forFile(base), forFile(starter)).flatMap((part) => {
     if (part.ok) return part.ok;
     if (part.conflict === undefined) return [];
@@ -81,7 +81,8 @@ export function update(workspace: Workspace, lab: Lab): UpdateResult {
 
 /** Whether the learner's file equals the starter, ignoring line endings. */
 export function isStarter(workspace: Workspace, lab: Lab): boolean {
-  return readText(workspace.learnerFile(lab)) === readText(workspace.starterFile(lab));
+  const text = readText(workspace.learnerFile(lab));
+  return text === withImportRuleOf(text, readText(workspace.starterFile(lab)));
 }
 
 const splitLines = (text: string): string[] => text.split(/\r?\n/);
@@ -89,7 +90,7 @@ const splitLines = (text: string): string[] => text.split(/\r?\n/);
 /** Whether the starter has changed since the learner started. */
 export function hasNewStarter(workspace: Workspace, lab: Lab): boolean {
   const base = readMergeBase(workspace, lab);
-  return base !== null && base !== readText(workspace.starterFile(lab));
+  return base !== null && base !== withImportRuleOf(base, readText(workspace.starterFile(lab)));
 }
 
 function installStarter(workspace: Workspace, lab: Lab): void {
