@@ -1,5 +1,5 @@
 /** The function that instrument.node.ts inserts calls to. It runs in the traced Zoowalk processes. */
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import type { RawValue } from '../run/readings.js';
 
 /** One line of the log. */
@@ -39,8 +39,19 @@ function callers(): string[] {
   const sites = holder.stack ?? [];
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   return sites.flatMap((site) => {
-    const [type, name] = [site.getTypeName()?.replace(BUNDLER_AFFIXES, ''), site.getFunctionName()];
-    if (!name || site.isAsync() || !site.getFileName()?.startsWith('file:')) return [];
-    return type && type !== 'Object' && type !== 'Function' ? `${type}.${name}` : name;
+    const [file, name] = [site.getFileName(), site.getFunctionName()];
+    if (!name || site.isAsync() || !file?.startsWith('file:')) return [];
+    const type = site.getTypeName();
+    if (!type || type === 'Object' || type === 'Function') return name;
+    return `${(classAt(file, site.getLineNumber() ?? 0) ?? type).replace(BUNDLER_AFFIXES, '')}.${name}`;
   });
+}
+
+let bundleLines: readonly string[] | undefined;
+
+/** The class that declares the code at a line of the bundle. V8 names that of the receiver, which may be a subclass. */
+function classAt(bundleUrl: string, line: number): string | undefined {
+  bundleLines ??= readFileSync(new URL(bundleUrl), 'utf8').split('\n');
+  const statement = bundleLines.slice(0, line).findLast((text) => /^\S/.test(text));
+  return /^var (\w+) = class\b/.exec(statement ?? '')?.[1];
 }
