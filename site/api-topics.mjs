@@ -19,7 +19,7 @@ export const apiGroups = [
         slug: 'connecting',
         title: 'Connecting',
         about: 'Open a session with a Zoowalk or Apache ZooKeeper ensemble.',
-        files: ['10-client-cnxn/connect', '10-client-cnxn/session/'],
+        files: ['10-client-cnxn/api/connect', '10-client-cnxn/session/'],
         names: ['Log'],
       },
       {
@@ -76,13 +76,13 @@ export const apiGroups = [
         slug: 'retries',
         title: 'Retries',
         about: 'Repeat a request safely after a connection loss.',
-        files: ['13-curator/retry', '13-curator/protected-create'],
+        files: ['13-curator/retry', '13-curator/retries/', '13-curator/protected-create'],
       },
       {
         slug: 'cache',
         title: 'Tree cache',
         about: 'Keep a local copy of a subtree up to date.',
-        files: ['13-curator/tree-cache', '13-curator/cache-'],
+        files: ['13-curator/tree-cache', '13-curator/cache/'],
       },
       {
         slug: 'locks',
