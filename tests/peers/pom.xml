@@ -85,7 +85,7 @@
   </dependencies>
 
   <build>
-    <directory>${project.basedir}/../../../.peers</directory>
+    <directory>${project.basedir}/../../.peers</directory>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -204,5 +204,5 @@ const MIN_HINTS = 2;
 function lineRangeOf({ number, manifest }: Lab): [min: number, max: number] {
   // Lab 0 is a ten-minute introduction to the workflow.
   if (number === '00') return [5, 15];
-  return manifest.isCapstone ? [200, 400] : [40, 200];
+  return manifest.isCapstone ? [200, 400] : [35, 200];
 }

@@ -37,7 +37,7 @@
   </dependencies>
 
   <build>
-    <directory>${project.basedir}/../../../../.peers/dubbo</directory>
+    <directory>${project.basedir}/../../../.peers/dubbo</directory>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

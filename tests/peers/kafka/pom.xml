@@ -31,7 +31,7 @@
   </dependencies>
 
   <build>
-    <directory>${project.basedir}/../../../../.peers/kafka</directory>
+    <directory>${project.basedir}/../../../.peers/kafka</directory>
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
