@@ -1,15 +1,13 @@
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { chapterText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { EtcdUnderTest } from '#tests/peers/etcd.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { repositoryRoot } from '../repository.node.js';
 import { fillEtcd, loadEtcd } from './etcd.node.js';
 import { successorRows } from './measure.node.js';
 
 test('the table in chapter 33 has the rows that the benchmark measures', () => {
-  const text = chapterText(join(repositoryRoot, 'chapters/33-outlook'));
+  const text = chapterText('33-outlook');
   const header = text.source.split('\n').find((line) => line.startsWith('| Measurement | Apache ZooKeeper 3')) ?? '';
   expect(text.table(header).map(([name]) => name)).toEqual(successorRows);
 });

@@ -19,7 +19,11 @@ async function migrate(number: string, text: string): Promise<string> {
 
 test('a file with a syntax error, CRLF and a byte order mark is migrated', async () => {
   const text = `\ufeff${released('29')}\nconst x = (;`.replaceAll('\n', '\r\n');
-  expect(await migrate('29', text)).toBe(text.replaceAll('lastLoggedZxid', 'lastAppendedZxid'));
+  const expected = text
+    .replaceAll('lastLoggedZxid', 'lastAppendedZxid')
+    .replace('/server-id.js', '/servers/server-id.js')
+    .replace(/\/(packet-codec|quorum-channel)\.js/g, '/channel/$1.js');
+  expect(await migrate('29', text)).toBe(expected);
 });
 
 test("a moved import is updated even if that reveals the learner's own errors", async () => {
