@@ -22,7 +22,7 @@ import { LearnerRegistry } from '#17-leader/learner-registry.js';
 import { Leadership, LeadershipEndedError } from '#17-leader/lifecycle/leadership.js';
 import { listenOrBackOff } from '#17-leader/lifecycle/learner-cnx-acceptor.js';
 import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
-import { NewEpoch } from '#29-zab/new-epoch.js';
+import { NewEpoch, type StateSummary } from '#29-zab/new-epoch.js';
 import { deferred } from '#runtime/deferred.js';
 
 type LeaderState = { readonly phase: 'election' } | Discovery | Synchronization | LeaderBroadcast;
@@ -31,6 +31,8 @@ export interface Discovery {
   readonly phase: 'discovery';
   /** Resolves once a quorum has connected. */
   readonly proposedEpoch: Promise<bigint>;
+  /** The history with which the leader was elected. */
+  readonly stateSummary: StateSummary;
   /** Makes the leader step down unless it reaches the broadcast phase within `initLimit`. */
   readonly deadline: Timer;
 }
@@ -88,16 +90,16 @@ export class Leader implements Role, LearnerMaster {
 
   private async lead(proposedEpoch: Promise<bigint>): Promise<void> {
     const deadline = enforceInitLimit(this.member, this.learners, this.leadership);
-    this.state = { phase: 'discovery', proposedEpoch, deadline };
+    const stateSummary = { epoch: this.member.epochs.current, zxid: this.member.database.lastAppendedZxid };
+    this.state = { phase: 'discovery', proposedEpoch, stateSummary, deadline };
     this.state = await this.discover(this.state);
     this.state = await this.synchronize(this.state);
     await this.broadcast(this.state);
   }
 
   /** Completes once a quorum has accepted the new epoch. `NewEpoch` compares their histories with the leader's. */
-  protected async discover({ proposedEpoch, deadline }: Discovery): Promise<Synchronization> {
+  protected async discover({ proposedEpoch, stateSummary, deadline }: Discovery): Promise<Synchronization> {
     const { member, leadership } = this;
-    const stateSummary = { epoch: member.epochs.current, zxid: member.database.lastAppendedZxid };
     const epoch = await leadership.unlessEnded(proposedEpoch);
     await leadership.unlessEnded(this.newEpoch.waitForEpochAck(member.id, stateSummary));
     return { phase: 'synchronization', epoch, deadline };
