@@ -5,8 +5,8 @@
 
 import { writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
+import { diffLines } from 'diff';
 import { createStarter } from '../generate/gaps.js';
-import { linesToWrite } from '../generate/lab-table.js';
 import { solvedStarter } from '../generate/solved-starter.node.js';
 import { grade } from '../grading/grade.node.js';
 import { withImportRule } from '../grading/import-rule.js';
@@ -20,7 +20,7 @@ import { dropInAnswers } from './answer-types.node.js';
 import type { VerifyCache } from './cache.node.js';
 import { bundleChecks } from './check-bundle.node.js';
 import { checkExpectation, type Expectation, type VerifyCase } from './expectations.js';
-import { readRightAnswers, readWrongAnswers } from './known-answers.node.js';
+import { baseAnswer, readRightAnswers, readWrongAnswers } from './known-answers.node.js';
 import { type Depth, selectChecks } from './select-checks.js';
 
 export interface Verdict {
@@ -167,8 +167,9 @@ function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
   const covered = new Set(wrong.map(({ gap }) => gap));
   const uncovered = lab.manifest.gaps.filter(({ id }) => !covered.has(id)).map(({ id }) => id);
   const subtle = wrong.filter(({ caughtBy }) => !caughtBy.startsWith('u')).length;
-  const path = projectWorkspace.referenceFile(lab);
-  const lines = linesToWrite(path, readText(path));
+  const lines = diffLines(readText(projectWorkspace.starterFile(lab)), baseAnswer(projectWorkspace, lab))
+    .filter(({ added }) => added)
+    .reduce((sum, { count }) => sum + count, 0);
   const [minLines, maxLines] = lineRangeOf(lab);
   const underHinted = lab.manifest.gaps.filter(({ hints }) => hints.length < MIN_HINTS).map(({ id }) => id);
   return [
@@ -204,5 +205,5 @@ const MIN_HINTS = 2;
 function lineRangeOf({ number, manifest }: Lab): [min: number, max: number] {
   // Lab 0 is a ten-minute introduction to the workflow.
   if (number === '00') return [5, 15];
-  return manifest.isCapstone ? [200, 400] : [35, 200];
+  return manifest.isCapstone ? [200, 400] : [40, 200];
 }
