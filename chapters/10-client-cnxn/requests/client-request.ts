@@ -112,9 +112,14 @@ export class Packet<T = unknown> implements CancelableCall {
     if (refusal) this.error ??= new OperationError(refusal, { ...this.status, outcome: 'notDone' });
     if (this.error || this.isCanceled || !request.watch) return;
     const { kind, path, watcher, isOnce, isKept, findLineage } = request.watch;
-    const lineage = findLineage?.(`${kind} ${path}`);
     const stat = isKept ? request.statOf?.(this.result as T) : null;
-    watches.register(isAbsent ? 'exist' : kind, path, watcher, { isOnce, isKept, lineage, stat });
+    watches.register(
+      isAbsent ? 'exist' : kind,
+      path,
+      watcher,
+      { isOnce, isKept, stat },
+      findLineage?.bind(null, `${kind} ${path}`),
+    );
   }
 
   /**

@@ -10,6 +10,7 @@
  * @apache ZKWatchManager
  */
 import type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
+import type { Lineage, Watchers } from '#10-client-cnxn/watches/rearming.js';
 import { ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
 import {
   addRegistration,
@@ -71,12 +72,18 @@ export class ClientWatchRegistry {
     return settled;
   }
 
-  register(kind: WatchKind, path: string, watcher: Watcher, options?: Omit<WatchRegistration, 'watcher'>): void {
+  register(
+    kind: WatchKind,
+    path: string,
+    watcher: Watcher,
+    options?: Omit<WatchRegistration, 'watcher'>,
+    findLineage?: (others: Watchers) => Lineage,
+  ): void {
     // A reply has arrived, so the next event belongs to a later change.
     this.impliedParent = null;
     const registrations = this.tables[kind].get(path) ?? new Map();
     this.tables[kind].set(path, registrations);
-    addRegistration(registrations, { ...options, watcher });
+    addRegistration(registrations, { ...options, watcher }, findLineage);
   }
 
   /** The watched paths, for restoring the watches after a reconnect. */

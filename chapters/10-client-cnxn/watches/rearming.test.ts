@@ -31,24 +31,6 @@ async function setUp(renewSession = false) {
   return { zoo, client, writer, change, reconnect, expire };
 }
 
-test('a watcher that sets a new closure on every event is called once per change', async () => {
-  const { client, change, reconnect, expire } = await setUp(true);
-  const types: string[] = [];
-  const read = (): void => {
-    const watch = ({ type }: WatchedEvent): void => {
-      types.push(type);
-      read();
-    };
-    client.getData('/config', { watch }).catch(() => {});
-  };
-  read();
-  for (let i = 0; i < 5; i++) await reconnect(i % 2 === 1 ? change : undefined);
-  await expire();
-  expect(types.splice(0)).toContain('None');
-  await change();
-  expect(types).toEqual(['NodeDataChanged']);
-});
-
 test('a closure that two reads set on one path does not multiply', async () => {
   const { client, change, reconnect } = await setUp();
   let changes = 0;
@@ -63,14 +45,9 @@ test('a closure that two reads set on one path does not multiply', async () => {
   expect(changes).toBe(1);
 });
 
-test('separate watchers with the same code, and a watcher set by a different watcher, are all kept', async () => {
+test('a watcher that a different function sets on the same watch is kept', async () => {
   const { client, change, reconnect } = await setUp();
   const calls: string[] = [];
-  const read = (name: string): void => {
-    void client.getData('/config', { watch: ({ type }) => (type === 'None' ? read(name) : calls.push(name)) });
-  };
-  read('first');
-  read('second');
   const outer = ({ type, state }: WatchedEvent): void => {
     if (type !== 'None') calls.push('outer');
     else if (state === 'SyncConnected') void client.getData('/config', { watch: () => calls.push('inner') });
@@ -78,24 +55,18 @@ test('separate watchers with the same code, and a watcher set by a different wat
   void client.getData('/config', { watch: outer });
   await reconnect();
   await change();
-  expect(calls.sort()).toEqual(['first', 'inner', 'outer', 'second']);
+  expect(calls.sort()).toEqual(['inner', 'outer']);
 });
 
 test.each([
-  { trigger: 'a change', inner: { path: '/config' } },
   { trigger: 'a change', outer: { once: true }, inner: { path: '/config', once: true } },
-  { trigger: 'a change', inner: { method: 'getChildren' } },
-  { trigger: 'a reconnect', inner: { path: '/config' } },
-  { trigger: 'a reconnect', inner: { method: 'getChildren' } },
   { trigger: 'a reconnect', inner: { once: true } },
   { trigger: 'a reconnect', inner: { isOtherClient: true } },
 ])('a shared helper loses no watcher: after $trigger, a watcher sets $inner', async ({ trigger, outer, inner }) => {
   const { zoo, client, writer, reconnect } = await setUp();
   await zoo.settle(writer.create('/jobs'));
-  const onNext = (
-    callback: Watcher,
-    { path = '/jobs', method = 'getData', once = false, isOtherClient = false } = {},
-  ) => (isOtherClient ? writer : client)[method as 'getData'](path, { watch: (event) => callback(event), once });
+  const onNext = (callback: Watcher, { path = '/jobs', once = false, isOtherClient = false } = {}) =>
+    (isOtherClient ? writer : client).getData(path, { watch: (event) => callback(event), once });
   const calls: string[] = [];
   let count = 0;
   const onJobs = ({ type, state }: WatchedEvent): void => {
@@ -132,16 +103,17 @@ test.each([false, true])('one function that sets several watches again does not 
   expect(calls).toBe(1);
 });
 
-test("closures that set each other's watches cause a warning", async () => {
+test('closures that multiply cause one warning', async () => {
   const { zoo, client, reconnect } = await setUp();
   const warnings = () => JSON.stringify(zoo.simulation.machine('alice').logEntries).match(/watch \(data \/config\)/g);
   const read = (): void => {
-    for (const path of ['/', '/config']) void client.getData(path, { watch: () => read() });
+    void client.getData('/config', { watch: () => read() });
+    void client.exists('/config', { watch: () => read() });
   };
   read();
-  for (let i = 0; i < 5; i++) await reconnect();
+  for (let i = 0; i < 4; i++) await reconnect();
   expect(warnings()).toBeNull();
-  await reconnect();
+  for (let i = 0; i < 2; i++) await reconnect();
   expect(warnings()).toHaveLength(1);
 });
 

@@ -4,7 +4,7 @@
  * @apache ZooKeeper.WatchRegistration
  */
 import type { Stat } from '#05-jute/records/data.js';
-import { allowReplacement, type Lineage } from '#10-client-cnxn/watches/rearming.js';
+import { allowReplacement, type Lineage, type Watchers } from '#10-client-cnxn/watches/rearming.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
 /** A watcher as a request carries it. */
@@ -14,8 +14,8 @@ export interface RequestedWatcher {
   readonly isOnce?: boolean | undefined;
   /** Whether the watch moves to the next session of a client with `renewSession`. */
   readonly isKept?: boolean | undefined;
-  /** Present if the watcher may set its own replacement; see rearming.ts. */
-  readonly findLineage?: ((watch: string) => Lineage) | undefined;
+  /** Present if the watcher may set replacements; see rearming.ts. */
+  readonly findLineage?: ((watch: string, others: Watchers) => Lineage) | undefined;
 }
 
 export interface WatchRegistration extends Omit<RequestedWatcher, 'findLineage'> {
@@ -27,18 +27,20 @@ export interface WatchRegistration extends Omit<RequestedWatcher, 'findLineage'>
 /** The registrations of one watch. */
 export type Registrations = Map<Watcher, WatchRegistration>;
 
-/** So many closures on one watch suggest that watchers set each other's watches, which no replacement can prevent. */
+/** So many closures on one watch suggest that they pile up in a way that rearming.ts does not recognize. */
 const SUSPICIOUS_COUNT = 500;
 
-/** Adds a registration, in place of the previous one of the same lineage or the same watcher. */
-export function addRegistration(registrations: Registrations, added: WatchRegistration): void {
-  const { watcher, lineage } = added;
+/** Adds a registration, in place of the same watcher's and of those that `findLineage` removes. */
+export function addRegistration(
+  registrations: Registrations,
+  registration: WatchRegistration,
+  findLineage?: (others: Watchers) => Lineage,
+): void {
+  const { watcher } = registration;
   const existing = registrations.get(watcher);
   const countBefore = registrations.size;
-  if (lineage && lineage.latest !== watcher) {
-    if (registrations.get(lineage.latest)?.lineage === lineage) registrations.delete(lineage.latest);
-    lineage.latest = watcher;
-  }
+  const lineage = findLineage?.(registrations) ?? registration.lineage;
+  const added = { ...registration, lineage };
   registrations.set(watcher, existing?.isKept ? { ...added, isKept: true, stat: existing.stat } : added);
   if (countBefore < SUSPICIOUS_COUNT && registrations.size === SUSPICIOUS_COUNT) {
     lineage?.world.log.warn(
