@@ -310,6 +310,7 @@ export class ClientCnxn {
     this.world.log.info(`${this.session.name} is connected to ${formatAddress(socket.address)}, timeout ${timeOut} ms`);
     // Closing a session needs only the session password, not credentials or watches.
     if (!this.closing || this.requests.hasUnsent) this.primeConnection(socket);
+    if (!readOnly) this.handover?.fenceEarlierSession(this.world, socket, timeOut);
     this.sendRequests();
     if (this.closing) this.sendCloseSession();
     else this.notifier.changeState(readOnly ? 'ConnectedReadOnly' : 'SyncConnected');
@@ -402,6 +403,7 @@ export class ClientCnxn {
   private onConnectionLost(socket: ClientCnxnSocket, reason: Error): void {
     this.stopTimer();
     this.recordFailure(socket, reason);
+    this.session.hasUnansweredRequests ||= this.session.isResumable && this.requests.hasInFlight;
     // Replies arrive in request order, so an oversized frame was the reply to the oldest in-flight request.
     const detail = describeOversizedReply(reason, this.options.maxFrameBytes);
     if (detail !== null) this.requests.failNext(ErrorCode.ConnectionLoss, detail);
@@ -429,7 +431,8 @@ export class ClientCnxn {
   }
 
   private armExpiryTimer(): void {
-    if (this.session.isResumable) this.expiry.start(this.isClosing || !this.keepAlive.awaitsReconnect);
+    const renews = this.onExpired !== null;
+    if (this.session.isResumable) this.expiry.start(this.isClosing || !this.keepAlive.awaitsReconnect(renews));
     else if (this.notifier.state === 'Expired') this.expiry.hold(!this.keepAlive.awaitsNewSession);
   }
 
@@ -441,7 +444,8 @@ export class ClientCnxn {
 
   private createHandover(): SessionHandover {
     const options = { ...this.options, addresses: this.hosts.all, authInfos: this.authInfos.all };
-    return new SessionHandover(options, this.watches, this.deliveries, this.requests.lastZxidSeen, this.handover);
+    const { session, watches, deliveries, requests } = this;
+    return new SessionHandover(options, session, watches, deliveries, requests.lastZxidSeen, this.handover);
   }
 
   private terminate(kind: TerminalState): void {

@@ -5,7 +5,7 @@
  * `unknown`. The outcome is unknown when the request was sent but no reply arrived: the server may have applied it just
  * before the connection was lost, and the application has to read the data to find out.
  */
-import { type ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
+import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 
 /**
  * Whether a failed operation took effect. `notDone`: it did not. `unknown`: the request was sent but no reply arrived,
@@ -63,6 +63,21 @@ export class OperationError extends KeeperException implements FailedOperation {
     this.requestBytes = failed.requestBytes ?? 0;
   }
 }
+
+/** The errors after which the same request may succeed. */
+const TRANSIENT_CODES: ReadonlySet<ErrorCode> = new Set([
+  ErrorCode.ConnectionLoss,
+  ErrorCode.RequestTimeout,
+  ErrorCode.OperationTimeout,
+  ErrorCode.SessionMoved,
+  ErrorCode.ThrottledOp,
+  // The client is already searching for a writable server.
+  ErrorCode.NotReadOnly,
+]);
+
+/** @returns whether the same request may succeed if it is retried */
+export const isTransientError = (error: unknown): error is OperationError =>
+  error instanceof OperationError && TRANSIENT_CODES.has(error.code) && !error.isTooLong;
 
 /**
  * An operation was canceled through its `signal`. `cause` is the signal's reason. If the request had already been sent,

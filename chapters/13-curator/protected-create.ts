@@ -22,6 +22,7 @@ import {
   type Data,
 } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { trackCleanup } from '#13-curator/retries/cleanups.js';
 import { guaranteedDelete, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { aString } from '#runtime/option-validation.js';
 
@@ -91,7 +92,7 @@ async function createOnce(
   try {
     return await withRetry(client, attempt, options.signal);
   } catch (error) {
-    if (mayExist) void deleteInBackground(client, find);
+    if (mayExist) void trackCleanup(client, deleteInBackground(client, find));
     throw error;
   }
 }

@@ -11,8 +11,7 @@
  */
 
 import type { World } from '#00-introduction/world.js';
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
+import { AbortError, isTransientError, OperationError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, milliseconds, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { isCausedByExpiry } from '#10-client-cnxn/session/session-renewal.js';
@@ -74,20 +73,7 @@ const RETRY_OPTIONS: OptionSchema<RetryOptions<unknown>> = {
   isRepeatable: aBoolean,
 };
 
-/** The errors after which the same request may succeed. */
-const TRANSIENT_CODES: ReadonlySet<ErrorCode> = new Set([
-  ErrorCode.ConnectionLoss,
-  ErrorCode.RequestTimeout,
-  ErrorCode.OperationTimeout,
-  ErrorCode.SessionMoved,
-  ErrorCode.ThrottledOp,
-  // The client is already searching for a writable server.
-  ErrorCode.NotReadOnly,
-]);
-
-/** @returns whether the same request may succeed if it is retried */
-export const isTransientError = (error: unknown): error is OperationError =>
-  error instanceof OperationError && TRANSIENT_CODES.has(error.code) && !error.isTooLong;
+export { isTransientError };
 
 /** The client methods that are always safe to retry. */
 const IDEMPOTENT_OPERATIONS: ReadonlySet<string> = new Set([

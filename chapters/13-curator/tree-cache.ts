@@ -19,6 +19,7 @@ import {
 } from '#13-curator/cache/cache-changes.js';
 import { type Subtree, TreeReader } from '#13-curator/cache/tree-reader.js';
 import { CachedTree, type TreeSource } from '#13-curator/cached-tree.js';
+import { catchUp } from '#13-curator/retries/catch-up.js';
 import { sleep } from '#13-curator/retry.js';
 import { Emitter } from '#runtime/emitter.js';
 import { aBoolean, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
@@ -259,14 +260,14 @@ export class TreeCache extends Emitter<CacheEvents> implements Nodes {
     const { tree } = this;
     const { signal } = this.stopController;
     signal.throwIfAborted();
-    const isRenewal = this.reader !== null;
     this.reader?.close();
     const reader = new TreeReader(session, this.subtree, tree.nodes, (event) => {
       tree.onEvent(event);
       this.wake();
     });
     this.reader = reader;
-    if (isRenewal) await reader.catchUp();
+    // The server may lag behind that of the previous session, or behind a write that the caller knows of.
+    await catchUp(session, signal);
     await reader.setWatch();
     for (;;) {
       signal.throwIfAborted();

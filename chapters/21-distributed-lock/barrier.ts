@@ -10,6 +10,8 @@ import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { addPermanentChild, permanentChildOf } from '#13-curator/nodes/permanent-node.js';
+import { readCurrentStat, syncUnlessReadOnly } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { untilDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
@@ -47,9 +49,12 @@ export class Barrier {
    * @throws {AbortError} if `signal` is aborted
    */
   set(limits: CallOptions = {}): Promise<void> {
-    return this.write('set', limits, (session, signal, status) =>
-      trackWrite([status], () => session.ensurePath(this.recipe.path, { signal })),
-    );
+    const { path } = this.recipe;
+    return this.write('set', limits, async (session, signal, status) => {
+      const stat = await readCurrentStat(session, path, signal);
+      if (!stat) await trackWrite([status], () => session.ensurePath(path, { signal }));
+      else if (stat.cversion !== 0) await addPermanentChild(session, path, signal);
+    });
   }
 
   /**
@@ -65,7 +70,7 @@ export class Barrier {
       czxid ??= current;
       // A retry after a lost reply must not remove a barrier that has been set again since.
       if (current === undefined || current !== czxid) return;
-      await trackWrite([status], () => session.delete(path, ANY_VERSION, { signal }).catch(ignoreNoNode));
+      await trackWrite([status], () => deleteBarrier(session, path, signal));
     });
   }
 
@@ -79,8 +84,11 @@ export class Barrier {
   async wait(limits: CallOptions = {}): Promise<void> {
     const { recipe, writeChain } = this;
     await recipe.wait('wait', limits, async (session, waitLimits) => {
-      await abortable(writeChain, waitLimits.signal);
-      return waitForDeletion(session, recipe.path, waitLimits);
+      const { signal } = waitLimits;
+      await abortable(writeChain, signal);
+      const read = () => Promise.all([syncUnlessReadOnly(session, signal), session.exists(recipe.path, { signal })]);
+      const [, stat] = await withRetry(session, read, signal);
+      return stat === null || waitForDeletion(session, recipe.path, waitLimits, stat.czxid);
     });
   }
 
@@ -108,12 +116,12 @@ export function waitForDeletion(
   session: ZooKeeper,
   path: string,
   limits: WaitLimits,
-  maxCzxid?: bigint,
+  maxCzxid: bigint,
 ): Promise<true | null> {
   return untilDeadline<true>(limits, async (signal, onBlocked) => {
     const isGone = async (): Promise<boolean> => {
       const stat = await withRetry(session, () => session.exists(path, { signal }), signal);
-      return !stat || (maxCzxid !== undefined && stat.czxid > maxCzxid);
+      return !stat || stat.czxid > maxCzxid;
     };
     for await (const { type } of session.changes(path, { signal })) {
       if (type === 'NodeDeleted' || (await isGone())) return true;
@@ -125,11 +133,20 @@ export function waitForDeletion(
   });
 }
 
+async function deleteBarrier(session: ZooKeeper, path: string, signal: AbortSignal): Promise<void> {
+  try {
+    await session.delete(path, ANY_VERSION, { signal }).catch(ignoreNoNode);
+  } catch (error) {
+    if (!hasErrorCode(error, ErrorCode.NotEmpty)) throw error;
+    const steps = [permanentChildOf(path), path].map((node) => ({ op: 'delete', path: node }) as const);
+    if (!(await session.multi(steps, { signal }).catch(ignoreNoNode))) throw error;
+  }
+}
+
 /** @returns undefined if the node is missing, or `NO_ZXID` if it is unreadable, which does not prevent its deletion */
 async function readCzxid(session: ZooKeeper, path: string, signal: AbortSignal): Promise<bigint | undefined> {
   try {
-    const [, stat] = await Promise.all([session.sync(path, { signal }), session.exists(path, { signal })]);
-    return stat?.czxid;
+    return (await readCurrentStat(session, path, signal))?.czxid;
   } catch (error) {
     if (hasErrorCode(error, ErrorCode.NoAuth)) return NO_ZXID;
     throw error;

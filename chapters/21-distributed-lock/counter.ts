@@ -4,6 +4,7 @@
  *
  * @apache curator.DistributedAtomicLong, curator.SharedCount
  */
+
 import { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -12,10 +13,12 @@ import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { readPermanentNode } from '#13-curator/nodes/permanent-node.js';
+import { catchUp } from '#13-curator/retries/catch-up.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
-import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
+import { abortable, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
 import { writeOnce } from '#21-distributed-lock/support/write-once.js';
 import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
@@ -71,9 +74,6 @@ const FORMAT_OPTION: OptionValidator = {
   matches: (value) => typeof value === 'string' && Object.hasOwn(CODECS, value),
 };
 const COUNTER_OPTIONS: OptionSchema<CounterOptions> = { format: FORMAT_OPTION, ...RECIPE_OPTIONS };
-
-/** Errors that mean another client changed the node between our read and our write. `Recipe` handles NoNode. */
-const CONFLICT_CODES = [ErrorCode.BadVersion, ErrorCode.NodeExists];
 
 interface CounterState {
   readonly value: number;
@@ -169,16 +169,19 @@ export class Counter {
       const unlock = await this.acquireLocalLock(signal);
       try {
         for (;;) {
-          const current = await this.read(session, signal);
+          let current = await this.read(session, signal);
+          // A write proves that the value was current, but a refusal needs a current read.
+          if (!this.isStorable(computeNext(current.value))) {
+            await catchUp(session, signal);
+            current = await this.read(session, signal);
+          }
           const value = computeNext(current.value);
           if (value === null) return null;
-          const steps = [await this.buildWriteStep(session, current, value, signal)];
-          try {
-            await writeOnce(this.recipe, steps, [writeStatus], signal);
-            return value;
-          } catch (error) {
-            if (!CONFLICT_CODES.some((code) => hasErrorCode(error, code))) throw error;
-          }
+          if (!this.isStorable(value))
+            throw new InvalidArgumentError(
+              `cannot set ${this.recipe.path} to ${value}: out of range for ${this.formatName}`,
+            );
+          if (await this.tryWrite(session, current, value, writeStatus, signal)) return value;
         }
       } finally {
         unlock();
@@ -207,35 +210,46 @@ export class Counter {
   }
 
   private async read(session: ZooKeeper, signal: AbortSignal): Promise<CounterState> {
-    const { format } = this;
-    const { path } = this.recipe;
-    try {
-      const { data, stat } = await withRetry(session, () => session.getData(path, { signal }), signal);
-      const value = data?.length ? format.read(data) : 0;
-      if (Number.isSafeInteger(value)) return { value, stat };
-      const expected = `${this.formatName} up to ${format.max}`;
-      throw new InvalidArgumentError(`the data of ${path} is not a valid ${expected}; check the format option`);
-    } catch (error) {
-      if (hasErrorCode(error, ErrorCode.NoNode)) return { value: 0, stat: null };
-      throw error;
-    }
+    const read = () => session.getData(this.recipe.path, { signal });
+    const node = await withRetry(session, read, signal).catch(ignoreNoNode);
+    return { value: this.decode(node?.data), stat: node?.stat ?? null };
   }
 
-  private async buildWriteStep(
+  private decode(data: Buffer | null | undefined): number {
+    const { format, formatName, recipe } = this;
+    const value = data?.length ? format.read(data) : 0;
+    if (Number.isSafeInteger(value)) return value;
+    const expected = `${formatName} up to ${format.max}`;
+    throw new InvalidArgumentError(`the data of ${recipe.path} is not a valid ${expected}; check the format option`);
+  }
+
+  private isStorable(value: number | null): boolean {
+    return value !== null && Math.abs(value) <= this.format.max;
+  }
+
+  /** @returns false if the node has changed since it was read */
+  private async tryWrite(
     session: ZooKeeper,
     { stat }: CounterState,
     value: number,
+    writeStatus: WriteStatus,
     signal: AbortSignal,
-  ): Promise<Step> {
-    const { format } = this;
-    const { path } = this.recipe;
-    if (Math.abs(value) > format.max) {
-      throw new InvalidArgumentError(`cannot set ${path} to ${value}: out of range for ${this.formatName}`);
+  ): Promise<boolean> {
+    const { format, recipe } = this;
+    const { path } = recipe;
+    if (!stat?.dataLength) {
+      const node = await withRetry(session, () => readPermanentNode(session, path, format.write(0), signal), signal);
+      if (this.decode(node.data) !== 0) return false;
+      stat = node.stat;
     }
-    const data = format.write(value);
-    if (stat) return { op: 'setData', path, data, version: stat.version };
-    const parent = path.slice(0, path.lastIndexOf('/')) || '/';
-    await withRetry(session, () => session.ensurePath(parent, { signal }), signal);
-    return { op: 'create', path, data };
+    const step: Step = { op: 'setData', path, data: format.write(value), version: stat.version };
+    try {
+      await writeOnce(recipe, [step], [writeStatus], signal);
+      return true;
+    } catch (error) {
+      // `Recipe` handles NoNode.
+      if (hasErrorCode(error, ErrorCode.BadVersion)) return false;
+      throw error;
+    }
   }
 }

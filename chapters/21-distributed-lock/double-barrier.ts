@@ -16,13 +16,15 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
-import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { randomUuid } from '#13-curator/protected-create.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { PERMANENT_CHILD } from '#13-curator/nodes/permanent-node.js';
+import { catchUp } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { waitForDeletion } from '#21-distributed-lock/barrier.js';
 import { createContenderNode, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
+import { BarrierMember } from '#21-distributed-lock/support/barrier-member.js';
 import { withoutContainers } from '#21-distributed-lock/support/client-view.js';
-import { listChildren, withoutStrayWatches } from '#21-distributed-lock/support/contenders.js';
+import { withoutStrayWatches } from '#21-distributed-lock/support/contenders.js';
 import { untilDeadline } from '#21-distributed-lock/support/deadline.js';
 import { deleteOwnNode } from '#21-distributed-lock/support/delete-own-node.js';
 import { READY_NODE, ReadyNode } from '#21-distributed-lock/support/ready-node.js';
@@ -80,14 +82,12 @@ export class DoubleBarrier {
    */
   async enter(limits: CallOptions = {}): Promise<Participation> {
     const { recipe } = this;
-    // The ID identifies this member's nodes in all attempts. Members are lock contenders that never block each other.
-    const name = `${randomUuid(recipe.client.world.random)}-member-`;
-    const lockSpec: LockSpec = { directory: recipe.path, name, data: this.name, blocker: () => null };
-    let isRepeated = false;
+    const member = new BarrierMember(recipe.client);
+    // Members are lock contenders that never block each other.
+    const lockSpec: LockSpec = { directory: recipe.path, name: member.name, data: this.name, blocker: () => null };
     let enteredZxid: bigint | undefined;
-    return recipe.wait('enter', limits, async (session, waitLimits) => {
-      if (isRepeated) await deleteEarlierNodes(session, lockSpec, waitLimits.signal);
-      isRepeated = true;
+    const entered = recipe.wait('enter', limits, async (session, waitLimits) => {
+      await member.activate(session, recipe.path, waitLimits.signal);
       const ready = new ReadyNode(session, recipe.path);
       return untilDeadline(waitLimits, async (signal, onBlocked) => {
         const node = await createContenderNode(withoutContainers(session), lockSpec, signal);
@@ -97,7 +97,7 @@ export class DoubleBarrier {
         const deleted = deletionSignal(session, node.path);
         try {
           await this.waitUntilReady(session, ready, enteredZxid, AbortSignal.any([signal, deleted]), onBlocked);
-          return await this.participate(session, lockNode, waitLimits.signal);
+          return await this.participate(session, member, lockNode, waitLimits.signal);
         } catch (error) {
           lockNode.releaseInBackground();
           // NoNode makes the member enter again.
@@ -105,6 +105,8 @@ export class DoubleBarrier {
         }
       }).finally(() => ready.stopWatching());
     });
+    entered.catch(() => member.deactivate());
+    return entered;
   }
 
   private async waitUntilReady(
@@ -124,7 +126,7 @@ export class DoubleBarrier {
       );
       // A `ready` node older than ours is left over from members that terminated without leaving.
       if (ready.wasCreated || (stat && stat.mzxid > enteredZxid)) return;
-      if (children.filter((name) => name !== READY_NODE).length >= this.count)
+      if (children.filter(isMemberNode).length >= this.count)
         return await withRetry(session, () => ready.create(stat !== null, signal), signal);
       onBlocked();
     }
@@ -132,19 +134,25 @@ export class DoubleBarrier {
     await session.exists(path, { signal });
   }
 
-  private async participate(session: ZooKeeper, lockNode: LockNode, signal: AbortSignal): Promise<Participation> {
+  private async participate(
+    session: ZooKeeper,
+    member: BarrierMember,
+    lockNode: LockNode,
+    signal: AbortSignal,
+  ): Promise<Participation> {
     const [directory, isMember] = await Promise.all([
       withRetry(session, () => session.exists(this.recipe.path, { signal }), signal),
       lockNode.waitUntilAcquired(signal),
     ]);
     if (!directory || !isMember) throw nodeDeletedError(lockNode.path);
-    return new Participation(this.recipe, lockNode, directory.pzxid);
+    return new Participation(this.recipe, member, lockNode, directory.pzxid);
   }
 }
 
 /** A member's participation in one round of a `DoubleBarrier`, from `enter()` to `leave()`. */
 export class Participation {
   private readonly recipe: Recipe;
+  private readonly member: BarrierMember;
   private readonly lockNode: LockNode;
   /**
    * The other members of this round, fixed by the first listing in `leave()`. Later arrivals belong to the next round.
@@ -155,8 +163,9 @@ export class Participation {
   private removal: Promise<void> | null = null;
 
   /** @internal */
-  constructor(recipe: Recipe, lockNode: LockNode, roundZxid: bigint) {
+  constructor(recipe: Recipe, member: BarrierMember, lockNode: LockNode, roundZxid: bigint) {
     this.recipe = recipe;
+    this.member = member;
     this.lockNode = lockNode;
     this.roundZxid = roundZxid;
   }
@@ -175,8 +184,9 @@ export class Participation {
   async leave(limits: CallOptions = {}): Promise<void> {
     const { recipe, lockNode } = this;
     const ownName = lockNode.path.slice(lockNode.path.lastIndexOf('/') + 1);
-    await recipe.wait('leave', limits, async (session, waitLimits) => {
+    const left = recipe.wait('leave', limits, async (session, waitLimits) => {
       const { signal } = waitLimits;
+      await catchUp(session, signal);
       for (;;) {
         const otherMembers = await this.remainingMembers(session, ownName, signal);
         const [first, last] = [otherMembers[0], otherMembers.at(-1)];
@@ -192,6 +202,7 @@ export class Participation {
       await abortable(withRetry(session, deleteReady, signal), signal);
       return abortable(this.removeOwnNode(), signal);
     });
+    await left.finally(() => this.member.deactivate());
   }
 
   private removeOwnNode(): Promise<void> {
@@ -207,24 +218,12 @@ export class Participation {
     const { children, stat } = listing;
     // The round cannot end while this member's node exists.
     if (this.otherMembers === null && children.includes(ownName)) this.roundZxid = stat.pzxid;
-    this.otherMembers ??= children.filter((name) => name !== READY_NODE && name !== ownName);
+    this.otherMembers ??= children.filter((name) => isMemberNode(name) && name !== ownName);
     return this.otherMembers.filter((name) => children.includes(name)).sort();
   }
 }
 
-/** A node from the client's previous session can outlast it on the server, and would count as a second member. */
-async function deleteEarlierNodes(
-  session: ZooKeeper,
-  { directory, name }: LockSpec,
-  signal: AbortSignal,
-): Promise<void> {
-  await withRetry(session, () => session.sync(directory, { signal }), signal);
-  for (const child of await listChildren(session, directory, signal))
-    if (child.includes(name)) await deleteNode(session, makePath(directory, child), signal);
-}
-
-const deleteNode = (session: ZooKeeper, path: string, signal: AbortSignal): Promise<unknown> =>
-  withRetry(session, () => session.delete(path, ANY_VERSION, { signal }), signal).catch(ignoreNoNode);
+const isMemberNode = (name: string): boolean => name !== READY_NODE && name !== PERMANENT_CHILD;
 
 /** Returns a signal that is aborted when a member's node is deleted. That deletion also consumes the watch. */
 function deletionSignal(session: ZooKeeper, path: string): AbortSignal {

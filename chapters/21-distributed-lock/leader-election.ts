@@ -90,7 +90,7 @@ export class LeaderElection {
   /** Returns the names of all candidates in order of succession. The first is the leader, or is about to become it. */
   candidates(limits: CallOptions = {}): Promise<string[]> {
     const { recipe } = this;
-    return recipe.run('candidates', limits, (session, signal) =>
+    return recipe.inspect('candidates', limits, (session, signal) =>
       readContenders(session, recipe.path, LOCK_NAMES, signal),
     );
   }
@@ -129,7 +129,7 @@ export class LeaderElection {
 
   private readLeader(operation: string, limits: CallOptions): Promise<{ node: string; name: string } | null> {
     const { path } = this.recipe;
-    return this.recipe.run(operation, limits, async (session, signal) => {
+    return this.recipe.inspect(operation, limits, async (session, signal) => {
       for (;;) {
         const [node] = sortBySequence(await listChildren(session, path, signal), LOCK_NAMES);
         if (node === undefined) return null;

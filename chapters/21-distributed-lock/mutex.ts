@@ -103,6 +103,6 @@ export class Mutex {
   /** Returns the `holder` of each contender, in queue order. The first holds the lock, or is about to acquire it. */
   contenders(limits: CallOptions = {}): Promise<string[]> {
     const { recipe, path, lockNames } = this;
-    return recipe.run('contenders', limits, (session, signal) => readContenders(session, path, lockNames, signal));
+    return recipe.inspect('contenders', limits, (session, signal) => readContenders(session, path, lockNames, signal));
   }
 }

@@ -125,7 +125,7 @@ export class Queue {
   /** Returns the number of items, including those that are claimed but not yet done. */
   size(limits: CallOptions = {}): Promise<number> {
     const path = entriesPath(this.recipe.path);
-    return this.recipe.run('size', limits, async (session, signal) => {
+    return this.recipe.inspect('size', limits, async (session, signal) => {
       return (await withRetry(session, () => session.exists(path, { signal }), signal))?.numChildren ?? 0;
     });
   }

@@ -131,7 +131,7 @@ export class ReadWriteLock {
   /** Returns the `holder` of each reader and writer in queue order, whether it holds the lock or waits. */
   contenders(limits: CallOptions = {}): Promise<string[]> {
     const { recipe } = this;
-    return recipe.run('contenders', limits, (session, signal) =>
+    return recipe.inspect('contenders', limits, (session, signal) =>
       readContenders(session, recipe.path, ALL_LOCK_NAMES, signal),
     );
   }
@@ -139,7 +139,7 @@ export class ReadWriteLock {
   /** Returns the `holder` of the writer or of each reader that holds the lock, or is about to acquire it. */
   holders(limits: CallOptions = {}): Promise<string[]> {
     const { recipe } = this;
-    return recipe.run('holders', limits, async (session, signal) => {
+    return recipe.inspect('holders', limits, async (session, signal) => {
       const names = sortBySequence(await listChildren(session, recipe.path, signal), ALL_LOCK_NAMES);
       const [firstWriter] = sortBySequence(names, WRITER_LOCK_NAMES);
       const count = firstWriter === undefined ? names.length : Math.max(names.indexOf(firstWriter), 1);

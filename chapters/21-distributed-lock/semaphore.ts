@@ -17,6 +17,7 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { readCurrentStat } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Grant, HeldLock } from '#21-distributed-lock/held-lock.js';
 import { type LockNode, makePath, sortBySequence } from '#21-distributed-lock/lock-internals.js';
@@ -109,13 +110,13 @@ export class Semaphore {
 
   /** Returns the `holder` of each lease. */
   holders(limits: CallOptions = {}): Promise<string[]> {
-    return this.recipe.run('holders', limits, (session, signal) => this.readLeases(session, signal));
+    return this.recipe.inspect('holders', limits, (session, signal) => this.readLeases(session, signal));
   }
 
   /** Returns the `holder` of each lease, followed by that of each waiter in queue order. */
   contenders(limits: CallOptions = {}): Promise<string[]> {
     const { directory, name } = this.mutex;
-    return this.recipe.run('contenders', limits, async (session, signal) => {
+    return this.recipe.inspect('contenders', limits, async (session, signal) => {
       const lists = [this.readLeases(session, signal), readContenders(session, directory, [name], signal)];
       return (await Promise.all(lists)).flat();
     });
@@ -168,7 +169,8 @@ export class Semaphore {
   }
 
   private async hasVacancy(session: ZooKeeper, signal: AbortSignal): Promise<boolean> {
-    return (await listChildren(session, this.leases.directory, signal)).length < this.count;
+    const stat = await withRetry(session, () => readCurrentStat(session, this.leases.directory, signal), signal);
+    return (stat?.numChildren ?? 0) < this.count;
   }
 
   /** kazoo stores the number of leases in their parent, and refuses to run with another number. */

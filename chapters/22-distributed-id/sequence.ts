@@ -5,9 +5,12 @@
  * @apache curator.CachedAtomicLong
  */
 
+import { Buffer } from 'node:buffer';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { readPermanentNode } from '#13-curator/nodes/permanent-node.js';
+import { clientView } from '#21-distributed-lock/support/client-view.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { IdBlockAllocator, Prefetcher } from '#22-distributed-id/id-block-allocator.js';
@@ -19,6 +22,9 @@ export interface SequenceOptions extends RecipeOptions {
    */
   readonly blockSize?: number;
 }
+
+/** A high-water mark of 0. */
+const NO_IDS_RESERVED = Buffer.alloc(8);
 
 const SEQUENCE_OPTIONS: OptionSchema<SequenceOptions> = {
   blockSize: integerInRange(1, 2 ** 31 - 1),
@@ -46,8 +52,10 @@ export class Sequence {
     checkOptions('the options of a sequence', options, SEQUENCE_OPTIONS);
     const { blockSize = 100 } = options;
     const recipe = new Recipe(client, path, options);
+    const view = recipe.withAcl(client);
+    const getData: ZooKeeper['getData'] = () => readPermanentNode(view, path, NO_IDS_RESERVED);
     // Reserved blocks do not depend on the session, so one allocator serves all sessions of a renewing client.
-    const allocator = new IdBlockAllocator(recipe.withAcl(client), path, blockSize);
+    const allocator = new IdBlockAllocator(clientView(view, { getData }), path, blockSize);
     this.prefetcher = new Prefetcher(client, path, {
       tryNext: () => allocator.allocate(1),
       isLow: () => allocator.isLow(1),

@@ -34,14 +34,14 @@ const SNOWFLAKE_OPTIONS: OptionSchema<SnowflakeOptions> = { holder: aString, ...
 const BLOCK_MS = 30_000;
 /** How far a timestamp may be ahead of the clock. This is more than a worker with a correct clock ever reserves. */
 const MAX_AHEAD_MS = 2 * BLOCK_MS;
+/** After a larger step back, the timestamps follow the clock, although the IDs then decrease. */
+const MAX_CLOCK_STEP_MS = 60_000;
 
 /** A worker ID and the timestamps reserved for it. */
 interface Worker extends WorkerIdLease {
   readonly ticks: IdBlockAllocator;
   /** The session that owns the worker ID. */
   readonly session: ZooKeeper;
-  /** The lowest tick that sorts after the IDs generated in the client's earlier sessions. */
-  readonly firstTick: number;
 }
 
 /**
@@ -60,6 +60,10 @@ export class SnowflakeIds implements AsyncDisposable {
   private readonly prefetcher: Prefetcher<bigint>;
   private worker: Worker | null = null;
   private lastTick = 0;
+  /** The lowest tick that sorts after the IDs of this object's earlier worker IDs. */
+  private firstTick = 0;
+  /** The highest reading of the clock. */
+  private clockTick = 0;
   /** Worker IDs whose high-water mark was too far ahead of the clock. */
   private readonly avoidedWorkerIds = new Set<number>();
 
@@ -99,6 +103,7 @@ export class SnowflakeIds implements AsyncDisposable {
   async release(options: CallOptions = {}): Promise<void> {
     const limits = pickLimits(options);
     checkOptions('the options of release', limits, CALL_OPTIONS);
+    this.lastTick = 0;
     const released = this.prefetcher.waitForRefill().then(() => this.releaseWorker());
     await waitForCleanup(this.recipe, 'release', limits, released);
   }
@@ -151,17 +156,21 @@ export class SnowflakeIds implements AsyncDisposable {
     );
     const highWaterMarkPath = makePath(makePath(recipe.path, 'times'), String(lease.number));
     const ticks = new IdBlockAllocator(session, highWaterMarkPath, BLOCK_MS * IDS_PER_MS);
-    // A worker that is still set belongs to a lost session. The new ID may be lower, so start in a later millisecond.
-    const firstTick = this.worker ? (Math.floor(this.lastTick / IDS_PER_MS) + 1) * IDS_PER_MS : 0;
-    this.worker = { ...lease, ticks, session, firstTick };
+    // The new worker ID may be lower, so start in a later millisecond.
+    this.firstTick = (Math.floor(this.lastTick / IDS_PER_MS) + 1) * IDS_PER_MS;
+    this.worker = { ...lease, ticks, session };
     return this.worker;
   }
 
   /** The lowest and highest tick that a new ID may have at the current time. */
-  private tickRange({ number, firstTick }: Worker): [number, number] {
+  private tickRange({ number }: Worker): [number, number] {
     const nowTick = tickAt(this.recipe.client.world.clock.wallMs());
+    if (nowTick < this.clockTick - MAX_CLOCK_STEP_MS * IDS_PER_MS) this.clockTick = this.firstTick = this.lastTick = 0;
+    this.clockTick = Math.max(this.clockTick, nowTick);
+    const minTick = Math.max(nowTick, this.firstTick);
     // An avoided worker ID is used only if no other is free. An inaccurate timestamp is then better than no ID.
-    const maxTick = this.avoidedWorkerIds.has(number) ? Number.POSITIVE_INFINITY : nowTick + MAX_AHEAD_MS * IDS_PER_MS;
-    return [Math.max(nowTick, firstTick), maxTick];
+    if (this.avoidedWorkerIds.has(number)) return [minTick, Number.POSITIVE_INFINITY];
+    // The IDs can be further ahead already, after a step of the clock or on an avoided worker ID.
+    return [minTick, Math.max(nowTick + MAX_AHEAD_MS * IDS_PER_MS, this.lastTick + 2 * IDS_PER_MS)];
   }
 }

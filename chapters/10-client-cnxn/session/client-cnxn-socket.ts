@@ -41,6 +41,7 @@ export class ClientCnxnSocket {
   /** When data was last sent and last received, on the monotonic clock. */
   lastSendMs: number;
   lastHeardMs: number;
+  isClosed = false;
   /** The longest time between two sends or two receives. Later traffic does not erase the evidence of a pause. */
   private longestGapMs = 0;
   private readonly world: World;
@@ -50,7 +51,7 @@ export class ClientCnxnSocket {
   private readonly input: BinaryInputArchive;
   private readonly output = new BinaryOutputArchive(BATCH_BYTES);
   private isFlushScheduled = false;
-  private isClosed = false;
+  private isHeld = false;
 
   /** @param maxFrameBytes the largest frame to accept from the server (`jute.maxbuffer`) */
   constructor(world: World, address: Address, maxFrameBytes: number, handler: SocketHandler) {
@@ -81,7 +82,16 @@ export class ClientCnxnSocket {
   }
 
   get isCongested(): boolean {
-    return this.connection.unsentBytes > MAX_UNSENT_BYTES;
+    return this.isHeld || this.connection.unsentBytes > MAX_UNSENT_BYTES;
+  }
+
+  /** Counts as congested until `condition` resolves. */
+  holdUntil(condition: Promise<void>): void {
+    this.isHeld = true;
+    void condition.then(() => {
+      this.isHeld = false;
+      if (!this.isClosed) this.handler.onDrain();
+    });
   }
 
   /**

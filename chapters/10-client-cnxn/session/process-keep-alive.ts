@@ -1,6 +1,7 @@
 /**
  * Decides whether a disconnected client keeps the Node.js process alive. It does if the application can observe what happens to
- * the session, so an unused client that was never closed does not. Apache's client has no counterpart: its threads are daemons.
+ * the session or has asked for `renewSession`, so an unused client that was never closed does not. Apache's client has no
+ * counterpart: its threads are daemons.
  */
 import type { HostProvider } from '#10-client-cnxn/host-provider.js';
 import type { OutstandingRequests } from '#10-client-cnxn/outstanding-requests.js';
@@ -26,11 +27,14 @@ export class ProcessKeepAlive {
     this.watches = watches;
   }
 
-  /** Whether the process stays alive until the client reconnects or the session expires. */
-  get awaitsReconnect(): boolean {
+  /**
+   * Whether the process stays alive until the client reconnects or the session expires.
+   * @param renews whether the client has `renewSession`
+   */
+  awaitsReconnect(renews: boolean): boolean {
     // Queued requests and session watchers also observe an expiry, so they count even if every server is gone for good.
     if (this.requests.hasUnsent || this.watches.hasSessionWatcher) return true;
-    return (this.hasEphemerals || this.watches.hasWatches) && this.mayReachServer();
+    return (renews || this.hasEphemerals || this.watches.hasWatches) && this.mayReachServer();
   }
 
   /** Whether it stays alive between two sessions of a client with `renewSession`. */

@@ -11,7 +11,7 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { KeeperStateName } from '#06-network-protocol/event-types.js';
 import { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
-import { OperationError } from '#10-client-cnxn/client-errors.js';
+import { isTransientError, OperationError } from '#10-client-cnxn/client-errors.js';
 import type { SessionHandover } from '#10-client-cnxn/session/session-handover.js';
 import { createKeptWatchCheck } from '#10-client-cnxn/watches/kept-watches.js';
 
@@ -43,11 +43,10 @@ export class SessionSource {
     return state === 'Closed' || state === 'AuthFailed' || (state === 'Expired' && !this.renews);
   }
 
-  /** Whether a request failed only because of a lost connection, a timeout, or an expiry that the client outlives. */
+  /** Whether a request failed only because of a transient error, or an expiry that the client outlives. */
   isInterruption(error: unknown): boolean {
-    const code = error instanceof OperationError ? error.code : null;
-    if (code === ErrorCode.SessionExpired) return this.willRenew;
-    return code === ErrorCode.ConnectionLoss || code === ErrorCode.RequestTimeout;
+    const isExpiry = error instanceof OperationError && error.code === ErrorCode.SessionExpired;
+    return isExpiry ? this.willRenew : isTransientError(error);
   }
 
   private readonly renew = (handover: SessionHandover): void => {

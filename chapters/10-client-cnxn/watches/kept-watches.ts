@@ -6,9 +6,8 @@
  * therefore also compares each watched node's `Stat` with the one that its watcher has read.
  */
 import type { Stat } from '#05-jute/records/data.js';
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
-import { OperationError } from '#10-client-cnxn/client-errors.js';
+import { isTransientError } from '#10-client-cnxn/client-errors.js';
 import { NO_CHROOT } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
 import { existsRequest } from '#10-client-cnxn/requests/read-requests.js';
@@ -37,18 +36,12 @@ export function createKeptWatchCheck(cnxn: ClientCnxn): () => Promise<void> {
   const unchecked = [...new Set([...watches.paths('data'), ...watches.paths('child')])];
   const check = (path: string): Promise<unknown> =>
     cnxn.submit(checkRequest(cnxn, path), { timeoutMs: cnxn.sessionTimeoutMs }).catch((error: unknown) => {
-      if (error instanceof OperationError && RETRIED_CODES.has(error.code)) unchecked.push(path);
+      if (isTransientError(error)) unchecked.push(path);
     });
   return async () => {
     while (unchecked.length > 0 && cnxn.isConnected) await Promise.all(unchecked.splice(-BATCH_SIZE).map(check));
   };
 }
-
-const RETRIED_CODES: ReadonlySet<ErrorCode> = new Set([
-  ErrorCode.ConnectionLoss,
-  ErrorCode.RequestTimeout,
-  ErrorCode.ThrottledOp,
-]);
 
 /** Compares while the reply is read, so that the event precedes every later result. */
 function checkRequest(cnxn: ClientCnxn, serverPath: string): ClientRequest<unknown> {

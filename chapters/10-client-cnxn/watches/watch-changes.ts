@@ -8,7 +8,6 @@
  * state.
  */
 
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { AbortError, type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS } from '#10-client-cnxn/requests/call-limits.js';
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
@@ -82,11 +81,9 @@ async function addWatchWithRetry(
       await source.cnxn.submit(addWatchRequest(source, path, options), { signal });
       return true;
     } catch (error) {
-      const code = error instanceof OperationError ? error.code : null;
-      if (code !== null && source.cnxn.isClosing) return false;
-      mustWait = code === ErrorCode.ConnectionLoss || (code === ErrorCode.SessionExpired && source.willRenew);
-      // `requestTimeoutMs` limits one request, not the loop.
-      if (!mustWait && code !== ErrorCode.RequestTimeout) throw error;
+      if (error instanceof OperationError && source.cnxn.isClosing) return false;
+      if (!source.isInterruption(error)) throw error;
+      mustWait = !source.cnxn.isConnected;
     }
   }
 }

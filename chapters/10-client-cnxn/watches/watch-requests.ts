@@ -117,6 +117,7 @@ export async function removeWatches(source: SessionSource, path: string, options
   } catch (error) {
     if (!local || !source.isInterruption(error)) throw error;
     removeLocally();
+    void releaseServerWatch(source.cnxn, serverPath);
   }
 }
 
@@ -161,8 +162,10 @@ function releaseUnusedWatches(cnxn: ClientCnxn): void {
 async function releaseServerWatch(cnxn: ClientCnxn, path: string): Promise<void> {
   // The caller is in the middle of processing a reply or an event.
   await Promise.resolve();
-  if (cnxn.keeperState === 'Disconnected' || !cnxn.watches.isUnused(path)) return;
-  await cnxn.submit(removalRequest(cnxn, path, WATCH_TYPES.any.code, false)).catch(() => {});
+  if (!cnxn.isConnected || !cnxn.watches.isUnused(path)) return;
+  await cnxn.submit(removalRequest(cnxn, path, WATCH_TYPES.any.code, false)).catch(({ code }: OperationError) => {
+    if (code === ErrorCode.ThrottledOp) void releaseServerWatch(cnxn, path);
+  });
 }
 
 function bothModes(path: string): SetWatches2 {

@@ -57,16 +57,6 @@ export class TreeReader implements TreeSource {
     this.listener = listener;
   }
 
-  /** Keeps the cache from going back in time: the server of a new session may lag behind that of the previous one. */
-  async catchUp(): Promise<void> {
-    const { signal } = this.closeController;
-    // A read-only server cannot catch up, and an application that accepts one accepts stale data.
-    const sync = async (): Promise<void> => {
-      if (this.client.state !== 'ConnectedReadOnly') await this.client.sync(this.subtree.root, { signal });
-    };
-    await withRetry(this.client, sync, signal);
-  }
-
   /** @throws (as a rejection) if the session has ended or the reader is closed */
   async setWatch(): Promise<void> {
     const { client, subtree, onEvent } = this;

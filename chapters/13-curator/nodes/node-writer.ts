@@ -3,6 +3,7 @@
  *
  * Invariant: every write and delete is conditional on the version of a node that was not a successor's when it was read.
  */
+
 import type { Buffer } from 'node:buffer';
 import type { ACL, Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -12,6 +13,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { NodeClaim } from '#13-curator/nodes/node-claim.js';
 import { replaceNode } from '#13-curator/nodes/replace-node.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
+import { readCurrentStat } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 
 /** The data of one `setData` call. Each call has its own object, so that equal data is still written again. */
@@ -56,7 +58,9 @@ export class NodeWriter {
 
   async writeNode(session: ZooKeeper, revision: Revision): Promise<WriteResult> {
     const { path, signal } = this;
-    const stat = this.needsSequenceNumber ? null : await session.exists(path, { signal });
+    let stat = this.needsSequenceNumber ? null : await session.exists(path, { signal });
+    // Another session's node may be gone already, or replaced.
+    if (stat && stat.ephemeralOwner !== session.sessionId) stat = await readCurrentStat(session, path, signal);
     const owner = this.claim.ownerOf(session, stat);
     if (owner === 'successor') return this.yieldPath();
     try {

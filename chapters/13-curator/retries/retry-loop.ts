@@ -4,8 +4,10 @@
  *
  * @apache curator.RetryLoop
  */
+
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { trackCleanup } from '#13-curator/retries/cleanups.js';
 import { retryLoop } from '#13-curator/retry.js';
 
 /** Short, because other clients may be waiting for a lock. Not 0, to avoid a thundering herd on the next server. */
@@ -26,7 +28,7 @@ export const withRetry = <T>(client: ZooKeeper, run: () => Promise<T>, signal?: 
  * @apache curator.DeleteBuilder.guaranteed
  */
 export async function guaranteedDelete(client: ZooKeeper, path: string): Promise<void> {
-  await withRetry(client, () => client.delete(path)).catch(ignoreNoNode);
+  await trackCleanup(client, withRetry(client, () => client.delete(path)).catch(ignoreNoNode));
 }
 
 /** A `catch` handler that turns NoNode into null and rethrows any other error. */

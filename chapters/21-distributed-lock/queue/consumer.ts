@@ -4,12 +4,14 @@
  * The cost of a listing grows with the queue's length, so the head of each listing is cached. The cache is used only
  * while no item has been added or returned to the queue, because such an item may belong in front.
  */
+
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type CreatedNode, randomUuid } from '#13-curator/protected-create.js';
+import { trackCleanup } from '#13-curator/retries/cleanups.js';
 import { guaranteedDelete, hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Grant } from '#21-distributed-lock/held-lock.js';
 import { LockNode, makePath } from '#21-distributed-lock/lock-internals.js';
@@ -140,7 +142,8 @@ export class QueueConsumer {
     try {
       return await abortable(claiming, signal);
     } catch (error) {
-      claiming.then((orphan) => orphan && guaranteedDelete(claimOwner(session, orphan), orphan.path)).catch(() => {});
+      const undone = claiming.then((orphan) => orphan && guaranteedDelete(claimOwner(session, orphan), orphan.path));
+      trackCleanup(session, undone).catch(() => {});
       throw error;
     }
   }

@@ -5,11 +5,13 @@
  * Invariant: with `maxItems`, every batch increments the version of `entries` and is conditional on the version that
  * was read together with the item count. No other batch can then have been added since the count was read.
  */
+
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { catchUp } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { sleep } from '#13-curator/retry.js';
 import { claimsPath, entriesPath, type NewEntry } from '#21-distributed-lock/queue/layout.js';
@@ -136,6 +138,9 @@ export class QueueProducer {
     for (;;) {
       const first = await this.readEntriesStat(session, signal);
       if (this.capacityOf(first) > 0) return first;
+      await catchUp(session, signal);
+      const current = await this.readEntriesStat(session, signal);
+      if (this.capacityOf(current) > 0) return current;
       for (const onBlocked of this.unblocked) onBlocked();
       this.unblocked.clear();
       this.isWaitingForCapacity = true;

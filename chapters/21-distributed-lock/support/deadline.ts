@@ -93,10 +93,12 @@ function monitorServer(client: ZooKeeper, giveUp: () => void): () => void {
     while (client.status === 'connected' && world.clock.monotonicMs() < endMs) {
       await sleep(world, PROBE_INTERVAL_MS, stopped.signal);
       if (stopped.signal.aborted) return;
-      if (await client.exists('/', { timeoutMs: PROBE_TIMEOUT_MS }).then(() => false, isTransientError)) break;
+      if (await client.exists('/', { timeoutMs: PROBE_TIMEOUT_MS }).then(() => false, isUnanswered)) break;
     }
     if (!stopped.signal.aborted) giveUp();
   };
   void probe();
   return () => stopped.abort();
 }
+
+const isUnanswered = (error: unknown): boolean => isTransientError(error) && error.code !== ErrorCode.ThrottledOp;

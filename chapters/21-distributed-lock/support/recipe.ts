@@ -13,11 +13,13 @@ import { checkedAcl, checkedPath, checkOptions } from '#10-client-cnxn/requests/
 import { withSessionRenewal } from '#10-client-cnxn/session/session-renewal.js';
 import type { SessionStatus } from '#10-client-cnxn/session/session-status.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { catchUp } from '#13-curator/retries/catch-up.js';
+import { pendingCleanups } from '#13-curator/retries/cleanups.js';
 import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { withAcl } from '#21-distributed-lock/support/client-view.js';
 import { runWithDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import type { RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
-import { runWithLimits, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
+import { abortable, runWithLimits, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
 import { isOptionsObject, type OptionSchema } from '#runtime/option-validation.js';
 
 /** Like `CALL_OPTIONS`, but a timeout of 0 is valid and means "do not wait for other clients". */
@@ -58,6 +60,18 @@ export class Recipe {
     );
   }
 
+  /** Like `run`, for an operation that only reads. It sees every write that was complete at the call. */
+  inspect<T>(
+    operation: string,
+    limits: CallOptions,
+    read: (session: ZooKeeper, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    return this.run(operation, limits, async (session, signal) => {
+      await catchUp(session, signal);
+      return read(session, signal);
+    });
+  }
+
   /** Like `run`, but the timeout limits the wait for other clients, not the first attempt. */
   async wait<T>(operation: string, options: CallOptions, attempt: Acquisition<T>): Promise<T> {
     checkOptions(`the options of ${operation}`, options, CALL_OPTIONS);
@@ -67,8 +81,12 @@ export class Recipe {
   }
 
   /** Like `wait`, but also accepts a timeout of 0, which waits neither for other clients nor for a connection. */
-  async acquire<T>(operation: string, limits: CallOptions, attempt: Acquisition<T>): Promise<T> {
+  async acquire<T>(operation: string, limits: CallOptions, acquisition: Acquisition<T>): Promise<T> {
     checkOptions(`the options of ${operation}`, limits, WAIT_OPTIONS);
+    const attempt: Acquisition<T> = async (session, waitLimits) => {
+      if (limits.timeoutMs !== undefined) await abortable(pendingCleanups(session), waitLimits.signal);
+      return acquisition(session, waitLimits);
+    };
     if (limits.timeoutMs !== 0) return this.wait(operation, limits, attempt);
     const call = { operation, path: this.path, isSent: false, outcome: 'notDone' } as const;
     const result = await runWithLimits(this.client, call, { signal: limits.signal }, (callerSignal) => {

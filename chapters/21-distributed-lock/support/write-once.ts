@@ -15,7 +15,7 @@ import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import { withSessionRenewal } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { randomUuid } from '#13-curator/protected-create.js';
-import { guaranteedDelete } from '#13-curator/retries/retry-loop.js';
+import { guaranteedDelete, withRetry } from '#13-curator/retries/retry-loop.js';
 import { retry } from '#13-curator/retry.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
 import type { Recipe } from '#21-distributed-lock/support/recipe.js';
@@ -70,7 +70,8 @@ export async function writeOnce(
     // No need to wait: a marker blocks no other client.
     if (mayBeApplied()) withSessionRenewal(client, (session) => guaranteedDelete(session, path)).catch(() => {});
   }
-  if (isRenewing && !cleanedRecipes.has(recipe)) deleteAbandonedMarkers(recipe).catch(() => {});
+  if (isRenewing && !cleanedRecipes.has(recipe))
+    withRetry(client, () => deleteAbandonedMarkers(recipe)).catch(() => {});
 }
 
 const tooLateError = (path: string): OperationError =>

@@ -25,27 +25,31 @@ function writeProgram(name: string, text: string): string {
 
 const server = `startServer(${JSON.stringify(LONG_SESSION_OPTIONS)})`;
 const ensemble = `startEnsemble(3, { config: { maxSessionTimeout: ${LONG_TIMEOUT_MS} } })`;
-test.each([
+test.each<[string, string, string, boolean?]>([
   ['a node', "create('/a')", server],
   ['an ephemeral node', "create('/a', '', { mode: 1 })", server],
   ['a watch', "exists('/a', { watch() {} })", server],
+  ['a node with renewSession', "create('/a')", server, true],
   ['an ephemeral node in an ensemble', "create('/a', '', { mode: 1 })", ensemble],
-])('node:test exits, with little log output, when an unclosed client has created %s', async (_, call, start) => {
-  const program = writeProgram(
-    'forgotten.test.mjs',
-    `import { after, test } from 'node:test';
+])(
+  'node:test exits, with little log output, when an unclosed client has created %s',
+  async (_, call, start, renewSession = false) => {
+    const program = writeProgram(
+      'forgotten.test.mjs',
+      `import { after, test } from 'node:test';
     const zoo = await ${start};
     after(() => zoo.close());
     test('a', async () => {
       const connectString = zoo.connectString.replaceAll('127.0.0.1', 'localhost');
-      const client = await connect(connectString, { sessionTimeoutMs: ${LONG_TIMEOUT_MS} });
+      const client = await connect(connectString, { sessionTimeoutMs: ${LONG_TIMEOUT_MS}, renewSession: ${renewSession} });
       await client.${call};
     });`,
-  );
-  const { exitCode, stdout, stderr } = await runProgram(process.execPath, [...library.nodeArgs, '--test', program]);
-  expect(exitCode).toBe(0);
-  expect(`${stdout}${stderr}`.match(/session 0x/g)?.length ?? 0).toBeLessThanOrEqual(4);
-});
+    );
+    const { exitCode, stdout, stderr } = await runProgram(process.execPath, [...library.nodeArgs, '--test', program]);
+    expect(exitCode).toBe(0);
+    expect(`${stdout}${stderr}`.match(/session 0x/g)?.length ?? 0).toBeLessThanOrEqual(4);
+  },
+);
 
 test('an application that closes its own server still sees its requests fail and its session expire', async () => {
   const program = writeProgram(
@@ -68,6 +72,7 @@ test('an application that closes its own server still sees its requests fail and
 
 test.each([
   ['a watcher', '{ watcher() {} }', ''],
+  ['renewSession', '{ renewSession: true }', ''],
   ['an ephemeral node', '{}', "await client.create('/mine', '', { mode: 1 });"],
   ['requests', '{}', "const read = () => client.getData('/').then(read, read); void read();"],
 ])('an application with %s stays alive until it can reconnect', async (_, options, use) => {

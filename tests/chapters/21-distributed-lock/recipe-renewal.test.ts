@@ -88,7 +88,8 @@ describe('on a renewing client,', () => {
   test('a writer deletes the markers that a crashed client left more than a day ago', async () => {
     const { zoo, alice, bob, children } = await start();
     const marker = (digit: string) => `/count/_c_${digit.repeat(36)}`;
-    await zoo.settle(bob.ensurePath(marker('1')));
+    await zoo.settle(new Counter(bob, '/count').add(1));
+    await zoo.settle(bob.create(marker('1')));
     await zoo.settle(Promise.all([alice.close(), bob.close()]));
     await zoo.simulation.runFor(25 * 3600_000);
     const carol = await zoo.settle(zoo.connect('carol', { renewSession: true }));
