@@ -1,11 +1,12 @@
 /**
  * `npm run sim`: runs simulated ensembles with clients under random faults. A run that violates an invariant is shrunk
- * to a minimal one and printed.
+ * to a minimal one and printed. With `--recipes`, the clients use the recipes, and the invariants are their promises.
  */
 import { Command, Help, InvalidArgumentError, Option } from 'commander';
 import { exitOnBrokenPipe } from '#runtime/node/broken-pipe.node.js';
 import { parseCount, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
+import type { Violation } from '#simulator/checkers/zab-checker.js';
 import { COVERAGE_MARKS, countCoverageMarks } from '#simulator/cluster/ensemble/coverage-marks.js';
 import { type EnsembleDefect, findViolation } from '#simulator/cluster/ensemble/defect-injection.js';
 import { ENSEMBLE_DEFECTS } from '#simulator/cluster/ensemble/ensemble-defects.js';
@@ -17,6 +18,16 @@ import {
 } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import { formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
+import { RECIPE_NAMES, type RecipeName } from '#simulator/recipes/models/recipe-models.js';
+import { createRecipePlan } from '#simulator/recipes/recipe-plan.js';
+import {
+  countRecipeMarks,
+  formatRecipePlan,
+  RECIPE_MARKS,
+  type RecipeRun,
+  runRecipePlan,
+  shrinkRecipePlan,
+} from '#simulator/recipes/recipe-run.js';
 
 interface Options {
   readonly seed: number;
@@ -27,7 +38,20 @@ interface Options {
   readonly show?: true;
   readonly changes?: true;
   readonly defect?: EnsembleDefect;
+  readonly recipes?: true | RecipeName;
 }
+
+interface Search<Run> {
+  /** The hard cases that runs can reach. */
+  readonly marks: readonly string[];
+  run(seed: number): Promise<Run>;
+  countMarks(run: Run): ReadonlyMap<string, number>;
+  shrink(run: Run): Promise<Run>;
+  formatPlan(run: Run): string;
+  printEvents(run: Run): void;
+}
+
+type Verdict = { readonly violation: Violation | null };
 
 const ISSUES = ENSEMBLE_DEFECTS.flatMap(({ apache = '' }) => apache.match(/ZOOKEEPER-\d+/g) ?? []);
 
@@ -49,10 +73,18 @@ const program = new Command('npm run sim --')
   .option('--show', 'print the fault plan and diagram of passing runs too')
   .option('--changes', 'reconfigure the ensemble continuously in every run, not only in some')
   .option('--defect <issue>', `reproduce a past Apache ZooKeeper bug: ${ISSUES.join(', ')}`, parseDefect)
+  .addOption(
+    new Option('--recipes [name]', 'check the promises of one recipe, or by default of all in turn')
+      .choices(RECIPE_NAMES)
+      .conflicts(['changes', 'defect']),
+  )
   .action(async (options: Options, command: Command) => {
     const defaultRuns = command.getOptionValueSource('seed') === 'cli' ? 1 : 100;
     const runs = options.runs ?? (options.duration === undefined ? defaultRuns : Number.POSITIVE_INFINITY);
-    process.exitCode = options.defect ? await showDefect(options.defect) : await runAll({ ...options, runs });
+    const { defect, recipes, changes } = options;
+    if (defect) process.exitCode = await showDefect(defect);
+    else if (recipes) process.exitCode = await runAll(recipeSearch(recipes), { ...options, runs });
+    else process.exitCode = await runAll(ensembleSearch(changes), { ...options, runs });
   });
 exitOnBrokenPipe();
 await program.parseAsync();
@@ -68,29 +100,57 @@ function parseDefect(issue: string): EnsembleDefect {
 async function showDefect(defect: EnsembleDefect): Promise<number> {
   print(`Running servers that wrongly assume: ${defect.assumption}\n`);
   const run = await findViolation(defect);
-  if (run) await reportViolation(run, defect.roles);
+  if (run) await reportViolation(ensembleSearch(undefined, defect.roles), run);
   else console.log('No run violated an invariant, so the defect was not reproduced.');
   return run ? 0 : 1;
 }
 
+function ensembleSearch(changes?: boolean, roles?: EnsembleDefect['roles']): Search<EnsembleFaultRun> {
+  return {
+    marks: COVERAGE_MARKS,
+    run: (seed) => runEnsemblePlan(createSwarmPlan(seed, changes)),
+    countMarks: countCoverageMarks,
+    shrink: (run) => shrinkEnsemblePlan(run, roles),
+    formatPlan: ({ plan }) => formatPlan(plan),
+    printEvents: (run) => {
+      print(`${DIAGRAM_LEGEND}\n`);
+      console.log(formatEnsembleDiagram(run));
+    },
+  };
+}
+
+function recipeSearch(recipes: true | RecipeName): Search<RecipeRun> {
+  return {
+    marks: RECIPE_MARKS,
+    run: (seed) => runRecipePlan(createRecipePlan(seed, recipes === true ? undefined : recipes)),
+    countMarks: countRecipeMarks,
+    shrink: shrinkRecipePlan,
+    formatPlan: ({ plan }) => formatRecipePlan(plan),
+    printEvents: ({ history }) => print(`${history.lines.join('\n')}\n`),
+  };
+}
+
 /** @returns the exit code */
-async function runAll({ seed, runs, duration, show, changes, keepGoing }: Options): Promise<number> {
-  const tally = new Map<string, number>(COVERAGE_MARKS.map((mark) => [mark, 0]));
+async function runAll<Run extends Verdict>(
+  search: Search<Run>,
+  { seed, runs, duration, show, keepGoing }: Options,
+): Promise<number> {
+  const tally = new Map<string, number>(search.marks.map((mark) => [mark, 0]));
   const progress = new ProgressLine();
   const endMs = performance.now() + (duration ?? Number.POSITIVE_INFINITY) * 1000;
   let [count, failures] = [0, 0];
   for (; count < runs && performance.now() < endMs; count++) {
     progress.show(`seed ${seed + count}, run ${count + 1}${Number.isFinite(runs) ? ` of ${runs}` : ''}`);
-    const run = await runEnsemblePlan(createSwarmPlan(seed + count, changes));
+    const run = await search.run(seed + count);
     progress.clear();
     if (run.violation && !keepGoing) {
-      await reportViolation(run);
+      await reportViolation(search, run);
       return 1;
     }
-    if (show) printRun(run);
+    if (show) printRun(search, run);
     if (run.violation) print(`Seed ${seed + count}: ${formatViolation(run)}`);
     if (run.violation) failures++;
-    for (const [mark, times] of countCoverageMarks(run)) tally.set(mark, (tally.get(mark) ?? 0) + times);
+    for (const [mark, times] of search.countMarks(run)) tally.set(mark, (tally.get(mark) ?? 0) + times);
   }
   const coverageLines = [...tally].map(([mark, times]) => `${String(times).padStart(8)}  ${mark}\n`);
   const seeds = count === 1 ? `Seed ${seed}` : `Seeds ${seed} to ${seed + count - 1}`;
@@ -99,20 +159,20 @@ async function runAll({ seed, runs, duration, show, changes, keepGoing }: Option
   return failures === 0 ? 0 : 1;
 }
 
-function formatViolation({ violation }: EnsembleFaultRun): string {
+function formatViolation({ violation }: Verdict): string {
   return `Invariant ${violation?.invariant} violated: ${violation?.details}.`;
 }
 
-async function reportViolation(run: EnsembleFaultRun, roles?: EnsembleDefect['roles']): Promise<void> {
-  print(`${formatViolation(run)}\n\n${formatPlan(run.plan)}\nShrinking to a minimal failing run…\n`);
-  const smallest = await shrinkEnsemblePlan(run, roles);
-  printRun(smallest);
+async function reportViolation<Run extends Verdict>(search: Search<Run>, run: Run): Promise<void> {
+  print(`${formatViolation(run)}\n\n${search.formatPlan(run)}\nShrinking to a minimal failing run…\n`);
+  const smallest = await search.shrink(run);
+  printRun(search, smallest);
   print(formatViolation(smallest));
 }
 
-function printRun(run: EnsembleFaultRun): void {
-  print(`${formatPlan(run.plan)}\n${DIAGRAM_LEGEND}\n`);
-  console.log(formatEnsembleDiagram(run));
+function printRun<Run>(search: Search<Run>, run: Run): void {
+  print(search.formatPlan(run));
+  search.printEvents(run);
 }
 
 /** On a terminal, breaks long lines between words. The text of a fault stays to the right of its time. */
