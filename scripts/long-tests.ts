@@ -20,11 +20,12 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'tests/chapters/16-leader-follower-sync/slow-transfer.node.test.ts',
     'tests/chapters/17-leader/{back-pressure,blocking-io.node,stalls}.test.ts',
     'chapters/20-data-files/torn-sector.test.ts',
-    'tests/chapters/21-distributed-lock/recipe-{renewal,successors,timeouts}.test.ts',
+    'tests/chapters/21-distributed-lock/recipe-{renewal,schedules,successors,timeouts}.test.ts',
     'tests/chapters/32-storage/{corruption,crash-points,kill}.test.ts',
   ],
   'simulations with many seeds or large data': [
     'chapters/01-data-model/path-map.test.ts',
+    'chapters/10-client-cnxn/watches/rearming-programs.node.test.ts',
     'chapters/13-curator/tree-cache.test.ts',
     'chapters/29-zab/member/ensemble-restore.test.ts',
     'chapters/32-storage/{database,snapshot-task}.test.ts',
@@ -34,6 +35,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'simulator/cluster/ensemble/{coverage-marks,ensemble-defects,simulated-ensemble}.test.ts',
     'simulator/cluster/server/back-pressure.test.ts',
     'simulator/cluster/server/simulated-{connections,determinism.node,limits,replies}.test.ts',
+    'simulator/recipes/*.test.ts',
     'simulator/scenarios/29-zab/bugs/bug-scenarios.test.ts',
     'simulator/player/story/**/*-stories.test.ts',
     'simulator/player/{ensemble-run,scenario-run,handlers/step-handlers.node}.test.ts',
@@ -75,6 +77,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
 /** The long tests that ask whether a check is right, not whether the product is. Only `npm run test:exhaustive` runs them. */
 export const testsOfChecks: readonly string[] = [
   'simulator/cluster/ensemble/ensemble-defects.test.ts',
+  'simulator/recipes/recipe-defects.test.ts',
   'tests/{differential,harness}/*.test.ts',
   'labs/runner/verify/*.node.test.ts',
   'scripts/lint-rules.test.ts',

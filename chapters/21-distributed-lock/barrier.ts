@@ -75,8 +75,8 @@ export class Barrier {
   }
 
   /**
-   * Waits until the barrier is removed, or resolves at once if it is not set. A connected waiter is released even if
-   * the barrier is set again immediately afterward.
+   * Waits until the barrier is removed, or resolves at once if it is not set. A waiter that has found it set is
+   * released even if the barrier is set again immediately afterward.
    * @throws {OperationError} RequestTimeout if `timeoutMs` elapses; SessionExpired if the session expires or the client
    * is closed
    * @throws {AbortError} if `signal` is aborted

@@ -17,7 +17,6 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { readCurrentStat } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Grant, HeldLock } from '#21-distributed-lock/held-lock.js';
 import { type LockNode, makePath, sortBySequence } from '#21-distributed-lock/lock-internals.js';
@@ -169,8 +168,7 @@ export class Semaphore {
   }
 
   private async hasVacancy(session: ZooKeeper, signal: AbortSignal): Promise<boolean> {
-    const stat = await withRetry(session, () => readCurrentStat(session, this.leases.directory, signal), signal);
-    return (stat?.numChildren ?? 0) < this.count;
+    return (await listChildren(session, this.leases.directory, signal)).length < this.count;
   }
 
   /** kazoo stores the number of leases in their parent, and refuses to run with another number. */

@@ -45,7 +45,8 @@ export class Sequence {
   private readonly prefetcher: Prefetcher<number>;
 
   /**
-   * @param path the znode that stores the highest reserved number, created on demand
+   * @param path the znode that stores the highest reserved number, created on demand. If it exists as a directory, it
+   * gets a child named `_keep`, so that the server cannot delete it as an empty container.
    * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: SequenceOptions = {}) {

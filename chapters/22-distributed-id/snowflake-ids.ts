@@ -62,7 +62,7 @@ export class SnowflakeIds implements AsyncDisposable {
   private lastTick = 0;
   /** The lowest tick that sorts after the IDs of this object's earlier worker IDs. */
   private firstTick = 0;
-  /** The highest reading of the clock. */
+  /** The highest reading of the clock, from which a step back is measured. */
   private clockTick = 0;
   /** Worker IDs whose high-water mark was too far ahead of the clock. */
   private readonly avoidedWorkerIds = new Set<number>();
@@ -103,7 +103,7 @@ export class SnowflakeIds implements AsyncDisposable {
   async release(options: CallOptions = {}): Promise<void> {
     const limits = pickLimits(options);
     checkOptions('the options of release', limits, CALL_OPTIONS);
-    this.lastTick = 0;
+    this.forgetOrder();
     const released = this.prefetcher.waitForRefill().then(() => this.releaseWorker());
     await waitForCleanup(this.recipe, 'release', limits, released);
   }
@@ -162,10 +162,17 @@ export class SnowflakeIds implements AsyncDisposable {
     return this.worker;
   }
 
+  /** Allows the next ID to be lower than the last. */
+  private forgetOrder(): void {
+    this.lastTick = 0;
+    this.firstTick = 0;
+    this.clockTick = 0;
+  }
+
   /** The lowest and highest tick that a new ID may have at the current time. */
   private tickRange({ number }: Worker): [number, number] {
     const nowTick = tickAt(this.recipe.client.world.clock.wallMs());
-    if (nowTick < this.clockTick - MAX_CLOCK_STEP_MS * IDS_PER_MS) this.clockTick = this.firstTick = this.lastTick = 0;
+    if (nowTick < this.clockTick - MAX_CLOCK_STEP_MS * IDS_PER_MS) this.forgetOrder();
     this.clockTick = Math.max(this.clockTick, nowTick);
     const minTick = Math.max(nowTick, this.firstTick);
     // An avoided worker ID is used only if no other is free. An inaccurate timestamp is then better than no ID.

@@ -47,7 +47,8 @@ export const shrinkRecipePlan = (failed: RecipeRun): Promise<RecipeRun> =>
 
 export function formatRecipePlan(plan: RecipePlan): string {
   const renewal = plan.renewSession ? 'with' : 'without';
-  return `${plan.recipe}, in sessions of ${plan.sessionTimeoutMs} ms ${renewal} renewal, ${formatPlan(plan)}`;
+  const faults = formatPlan(plan).replaceAll('sends a request', 'sends a write');
+  return `${plan.recipe}, in sessions of ${plan.sessionTimeoutMs} ms ${renewal} renewal, ${faults}`;
 }
 
 /** A search that never reaches these cases proves nothing. */

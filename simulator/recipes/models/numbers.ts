@@ -20,6 +20,7 @@ import {
   type RecipeModel,
   type RecipeProcess,
 } from '#simulator/recipes/recipe-process.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const PATH = '/orders';
 /** Barely more than there are processes, so that each is reused often. */
@@ -65,16 +66,19 @@ export function sequenceModel(history: History): RecipeModel {
       const sequence = new Sequence(process.client, PATH, { blockSize: 3 });
       let last = 0;
       return besideLock(process, async () => {
-        const { result = last + 0.5 } = await process.call('next', '', (limits) => sequence.next(limits));
+        const { result } = await process.call('next', '', (limits) => sequence.next(limits));
+        if (result === undefined) return;
         ensure('ids-increase', result > last, `${process.name} got ${result} after ${last}`);
-        last = Math.floor(result);
+        last = result;
       });
     },
     check: async () => ensureUniqueIds(history),
   };
 }
 
-export function snowflakeModel(history: History): RecipeModel {
+export function snowflakeModel(history: History, shared: SeededRandom): RecipeModel {
+  // Only clocks that stay close make two owners of a worker ID meet at the same millisecond.
+  const maxStepMs = shared.pick([1000, MAX_CLOCK_STEP_MS]);
   return {
     setUp: async (client) => {
       const taken = Array.from({ length: MAX_WORKERS - FREE_WORKER_IDS }, (_, number) => `${PATH}/workers/${number}`);
@@ -87,7 +91,7 @@ export function snowflakeModel(history: History): RecipeModel {
       let [last, setBackMs] = [0n, 0];
       return async () => {
         if (random.withProbability(1 / 10)) {
-          const byMs = random.integer(2 * MAX_CLOCK_STEP_MS) - MAX_CLOCK_STEP_MS;
+          const byMs = random.integer(2 * maxStepMs) - maxStepMs;
           history.record(process, `has its clock stepped by ${byMs} ms`);
           process.machine.jumpWallClock(byMs);
           setBackMs += Math.max(0, -byMs);

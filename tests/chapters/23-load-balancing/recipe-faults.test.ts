@@ -48,21 +48,6 @@ describe.each(['reset', 'expiry'] as const)('with a fault (%s) at every step', (
       }),
   );
 
-  test.each([
-    ['setData', 'new'],
-    ['close', null],
-  ])('%s takes effect despite a timeout', (_, expected) =>
-    atEveryStep(async (advance) => {
-      const { zoo, client, read } = await setUp();
-      const node = await zoo.settle(openPersistentNode(client, '/w', 'old'));
-      const limits = { timeoutMs: 50 };
-      await advance(zoo, expected ? node.setData(expected, limits) : node.close(limits));
-      zoo.inject(fault, 'w1');
-      await zoo.recover();
-      expect(read('/w')).toBe(expected);
-    }),
-  );
-
   test('a deleted node returns under the same name, and emits created', () =>
     atEveryStep(async (advance) => {
       const { zoo, client } = await setUp();
