@@ -46,6 +46,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'tests/chapters/08-cluster-startup/peer-process.node.test.ts',
     'tests/chapters/10-client-cnxn/{process-keep-alive,session/state-table}.test.ts',
     'tests/chapters/13-curator/nodes/takeover-conformance.test.ts',
+    'tests/chapters/21-distributed-lock/recipe-conformance.test.ts',
     'tests/chapters/23-load-balancing/discovery-exit.test.ts',
     'tests/chapters/25-production-ensemble/{restarts.node,rolling-restart}.test.ts',
     'tests/chapters/26-monitoring/{admin/admin-server,memory/memory-monitor}.node.test.ts',

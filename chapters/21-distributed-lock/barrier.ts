@@ -10,13 +10,13 @@ import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { addPermanentChild, permanentChildOf } from '#13-curator/nodes/permanent-node.js';
 import { readCurrentStat, syncUnlessReadOnly } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { untilDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { abortable, trackWrite, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
+import { refuseDirectory } from '#21-distributed-lock/support/state-node.js';
 
 /**
  * A distributed barrier. While it is set, `Barrier.wait` blocks in every process that uses the same path.
@@ -47,13 +47,14 @@ export class Barrier {
    * Idempotent. A retry after a lost reply sets the barrier again if another client has removed it meanwhile.
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
+   * @throws {InvalidArgumentError} (as a rejection) if the node has had children but never any data, like a container
    */
   set(limits: CallOptions = {}): Promise<void> {
     const { path } = this.recipe;
     return this.write('set', limits, async (session, signal, status) => {
       const stat = await readCurrentStat(session, path, signal);
+      refuseDirectory(path, stat);
       if (!stat) await trackWrite([status], () => session.ensurePath(path, { signal }));
-      else if (stat.cversion !== 0) await addPermanentChild(session, path, signal);
     });
   }
 
@@ -70,7 +71,7 @@ export class Barrier {
       czxid ??= current;
       // A retry after a lost reply must not remove a barrier that has been set again since.
       if (current === undefined || current !== czxid) return;
-      await trackWrite([status], () => deleteBarrier(session, path, signal));
+      await trackWrite([status], () => session.delete(path, ANY_VERSION, { signal }).catch(ignoreNoNode));
     });
   }
 
@@ -131,16 +132,6 @@ export function waitForDeletion(
     await isGone();
     return true;
   });
-}
-
-async function deleteBarrier(session: ZooKeeper, path: string, signal: AbortSignal): Promise<void> {
-  try {
-    await session.delete(path, ANY_VERSION, { signal }).catch(ignoreNoNode);
-  } catch (error) {
-    if (!hasErrorCode(error, ErrorCode.NotEmpty)) throw error;
-    const steps = [permanentChildOf(path), path].map((node) => ({ op: 'delete', path: node }) as const);
-    if (!(await session.multi(steps, { signal }).catch(ignoreNoNode))) throw error;
-  }
 }
 
 /** @returns undefined if the node is missing, or `NO_ZXID` if it is unreadable, which does not prevent its deletion */

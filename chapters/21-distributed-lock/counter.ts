@@ -13,12 +13,12 @@ import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { readPermanentNode } from '#13-curator/nodes/permanent-node.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { abortable, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
+import { isUnwritten, readStateNode } from '#21-distributed-lock/support/state-node.js';
 import { writeOnce } from '#21-distributed-lock/support/write-once.js';
 import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
@@ -99,7 +99,7 @@ export class Counter {
 
   /**
    * @param path the counter's znode, created by the first update. Each update briefly adds a child to it, which is used
-   * to detect whether the update was applied.
+   * to detect whether the update was applied. The first update refuses a node that has had children but never any data.
    * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: CounterOptions = {}) {
@@ -237,8 +237,8 @@ export class Counter {
   ): Promise<boolean> {
     const { format, recipe } = this;
     const { path } = recipe;
-    if (!stat?.dataLength) {
-      const node = await withRetry(session, () => readPermanentNode(session, path, format.write(0), signal), signal);
+    if (!stat || isUnwritten(stat)) {
+      const node = await withRetry(session, () => readStateNode(session, path, format.write(0), signal), signal);
       if (this.decode(node.data) !== 0) return false;
       stat = node.stat;
     }

@@ -17,7 +17,6 @@ import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { PERMANENT_CHILD } from '#13-curator/nodes/permanent-node.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { waitForDeletion } from '#21-distributed-lock/barrier.js';
@@ -126,7 +125,7 @@ export class DoubleBarrier {
       );
       // A `ready` node older than ours is left over from members that terminated without leaving.
       if (ready.wasCreated || (stat && stat.mzxid > enteredZxid)) return;
-      if (children.filter(isMemberNode).length >= this.count)
+      if (children.filter((name) => name !== READY_NODE).length >= this.count)
         return await withRetry(session, () => ready.create(stat !== null, signal), signal);
       onBlocked();
     }
@@ -218,12 +217,10 @@ export class Participation {
     const { children, stat } = listing;
     // The round cannot end while this member's node exists.
     if (this.otherMembers === null && children.includes(ownName)) this.roundZxid = stat.pzxid;
-    this.otherMembers ??= children.filter((name) => isMemberNode(name) && name !== ownName);
+    this.otherMembers ??= children.filter((name) => name !== READY_NODE && name !== ownName);
     return this.otherMembers.filter((name) => children.includes(name)).sort();
   }
 }
-
-const isMemberNode = (name: string): boolean => name !== READY_NODE && name !== PERMANENT_CHILD;
 
 /** Returns a signal that is aborted when a member's node is deleted. That deletion also consumes the watch. */
 function deletionSignal(session: ZooKeeper, path: string): AbortSignal {

@@ -9,10 +9,10 @@ import { Buffer } from 'node:buffer';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { readPermanentNode } from '#13-curator/nodes/permanent-node.js';
 import { clientView } from '#21-distributed-lock/support/client-view.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
+import { readStateNode } from '#21-distributed-lock/support/state-node.js';
 import { IdBlockAllocator, Prefetcher } from '#22-distributed-id/id-block-allocator.js';
 import { integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
@@ -45,8 +45,8 @@ export class Sequence {
   private readonly prefetcher: Prefetcher<number>;
 
   /**
-   * @param path the znode that stores the highest reserved number, created on demand. If it exists as a directory, it
-   * gets a child named `_keep`, so that the server cannot delete it as an empty container.
+   * @param path the znode that stores the highest reserved number, created on demand. `next` refuses one that has
+   * had children but never any data, because the server may delete it as an empty container.
    * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: SequenceOptions = {}) {
@@ -54,7 +54,7 @@ export class Sequence {
     const { blockSize = 100 } = options;
     const recipe = new Recipe(client, path, options);
     const view = recipe.withAcl(client);
-    const getData: ZooKeeper['getData'] = () => readPermanentNode(view, path, NO_IDS_RESERVED);
+    const getData: ZooKeeper['getData'] = () => readStateNode(view, path, NO_IDS_RESERVED);
     // Reserved blocks do not depend on the session, so one allocator serves all sessions of a renewing client.
     const allocator = new IdBlockAllocator(clientView(view, { getData }), path, blockSize);
     this.prefetcher = new Prefetcher(client, path, {

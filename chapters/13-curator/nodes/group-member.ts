@@ -14,7 +14,6 @@ import { CALL_OPTIONS, type CallOptions, pickLimits, withinLimits } from '#10-cl
 import { checkArgument, checkedPath, checkOptions, type Data } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { CachedList } from '#13-curator/nodes/cached-list.js';
-import { PERMANENT_CHILD } from '#13-curator/nodes/permanent-node.js';
 import { NAME_OPTION, NODE_OPTIONS, type NodeOptions, PersistentNode } from '#13-curator/nodes/persistent-node.js';
 import { TreeCache } from '#13-curator/tree-cache.js';
 import { anything } from '#runtime/option-validation.js';
@@ -78,7 +77,7 @@ export class GroupMember extends CachedList<Member> implements AsyncDisposable {
     log: Log,
   ) {
     const list = (): Member[] => {
-      const others = cache.children(path).filter((name) => name !== id && name !== PERMANENT_CHILD);
+      const others = cache.children(path).filter((name) => name !== id);
       const members = others.map((name) => ({ id: name, data: cache.get(childPath(path, name))?.data ?? null }));
       return [...members, { id, data: node.data }];
     };

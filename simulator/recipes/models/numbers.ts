@@ -6,6 +6,7 @@
  * - `ids-are-unique`.
  * - `ids-increase` for one generator, unless it is released or its clock goes back by more than a minute.
  */
+import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { Counter } from '#21-distributed-lock/counter.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
@@ -38,8 +39,10 @@ export function counterModel(history: History): RecipeModel {
       return besideLock(process, async () => {
         const expected = highest;
         const call = await (process.random.withProbability(1 / 2)
-          ? process.call('add', 1, (limits) => counter.add(1, limits))
-          : process.call('compareAndSet', expected, (limits) => counter.compareAndSet(expected, expected + 1, limits)));
+          ? process.call('add', 1, (limits) => counter.add(1, limits).catch(ignoreRefusal))
+          : process.call('compareAndSet', expected, (limits) =>
+              counter.compareAndSet(expected, expected + 1, limits).catch(ignoreRefusal),
+            ));
         highest = Math.max(highest, writtenBy(call));
       });
     },
@@ -47,7 +50,7 @@ export function counterModel(history: History): RecipeModel {
       const calls = history.of('add', 'compareAndSet');
       const updates = calls.filter((call) => writtenBy(call) > 0);
       const unknown = calls.filter(({ outcome }) => outcome === 'unknown').length;
-      const value = await new Counter(client, PATH).value();
+      const value = await new Counter(client, PATH).add(0);
       const isRight = new Set(updates.map(writtenBy)).size === updates.length && highest <= value;
       const details = `the counter is ${value} after ${updates.length} updates and ${unknown} unknown outcomes`;
       ensure('each-update-counts-once', isRight && value <= updates.length + unknown, details);
@@ -66,13 +69,13 @@ export function sequenceModel(history: History): RecipeModel {
       const sequence = new Sequence(process.client, PATH, { blockSize: 3 });
       let last = 0;
       return besideLock(process, async () => {
-        const { result } = await process.call('next', '', (limits) => sequence.next(limits));
+        const { result } = await process.call('next', '', (limits) => sequence.next(limits).catch(ignoreRefusal));
         if (result === undefined) return;
         ensure('ids-increase', result > last, `${process.name} got ${result} after ${last}`);
         last = result;
       });
     },
-    check: async () => ensureUniqueIds(history),
+    check: async (client) => ensureUniqueIds(history, await new Sequence(client, PATH).next()),
   };
 }
 
@@ -111,12 +114,15 @@ export function snowflakeModel(history: History, shared: SeededRandom): RecipeMo
         last = result;
       };
     },
-    check: async () => ensureUniqueIds(history),
+    check: async (client) => ensureUniqueIds(history, await new SnowflakeIds(client, PATH).next()),
   };
 }
 
-function ensureUniqueIds(history: History): void {
-  const ids = history.of<number | bigint>('next').flatMap(({ result }) => result ?? []);
+function ensureUniqueIds(history: History, finalId: number | bigint): void {
+  const ids = history
+    .of<number | bigint>('next')
+    .flatMap(({ result }) => result ?? [])
+    .concat(finalId);
   const repeated = ids.find((id, index) => ids.indexOf(id) < index);
   ensure('ids-are-unique', repeated === undefined, `two calls got the ID ${repeated}`);
 }
@@ -132,4 +138,9 @@ function besideLock(process: RecipeProcess, step: () => Promise<void>): () => Pr
     await step();
     await lock?.release();
   };
+}
+
+/** A recipe may refuse the container. Once that is gone, the final check uses the path again. */
+function ignoreRefusal(error: unknown): undefined {
+  if (!(error instanceof InvalidArgumentError)) throw error;
 }

@@ -1,4 +1,4 @@
-/** The server behavior that the recipes rely on to fence off late writes and to keep their state in a container. */
+/** The server behavior that the recipes rely on to fence off late writes and to keep their state out of a container. */
 import { once } from 'node:events';
 import { describe, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
@@ -55,19 +55,23 @@ describeServers('the state of a recipe', (server) => {
     ['Sequence', (client, path) => new Sequence(client, path, { blockSize: 1 }).next()],
     ['Counter', (client, path) => new Counter(client, path).add(1)],
   ])('%s', (name, next) => {
-    test.each(['the parent of a lock', 'an empty container'])('survives the cleanup in %s', async (kind) => {
+    test('survives the cleanup if it was an empty container', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`);
-      const path = `/${name} in ${kind}`;
-      const mutex = new Mutex(client, `${path}/lock`);
-      const lock = kind === 'the parent of a lock' ? await mutex.acquire() : null;
-      if (!lock) await client.create(path, '', { mode: CreateMode.container });
+      const path = await client.create(`/${name}`, '', { mode: CreateMode.container });
       const first = await next(client, path);
-      await (lock ?? (await mutex.acquire())).release();
+      const mutex = new Mutex(client, `${path}/lock`);
+      await (await mutex.acquire()).release();
       await untilDeleted(client, mutex.path);
       // Deleting these two nested containers takes longer than one full round of the cleanup.
       await (await new Mutex(client, '/witness/lock').acquire()).release();
       await untilDeleted(client, '/witness');
       expect(await next(client, path)).toBeGreaterThan(first);
+    });
+
+    test('is refused in the parent of a lock', async () => {
+      await using client = await connect(`127.0.0.1:${running.port}`);
+      await using _lock = await new Mutex(client, `/above-${name}/lock`).acquire();
+      await expect(next(client, `/above-${name}`)).rejects.toThrow('is a directory');
     });
 
     test.each([Perms.all, Perms.all & ~Perms.admin])('keeps a digest ACL with the permissions %i', async (perms) => {

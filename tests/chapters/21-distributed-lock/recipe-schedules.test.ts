@@ -4,7 +4,6 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { joinGroup } from '#13-curator/nodes/group-member.js';
 import { openPersistentNode } from '#13-curator/nodes/persistent-node.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
 import { sleep } from '#13-curator/retry.js';
@@ -166,20 +165,25 @@ testSchedules(() => startServer({ maxClientCnxns: 1 }), {
 
 describe('when the server removes empty containers,', () => {
   testSchedules(() => startServer({ containerCheckIntervalMs: 100 }), {
-    'a sequence above a lock repeats no ID': async ({ alice, bob }) => {
-      const first = await aboveLock(alice, () => new Sequence(alice, PATH).next());
-      expect(await new Sequence(bob, PATH).next()).toBeGreaterThan(first);
+    'a sequence, a counter and a barrier refuse the parent of a lock': async ({ alice }) => {
+      const calls = [
+        () => new Sequence(alice, PATH).next(),
+        () => new Counter(alice, PATH).add(1),
+        () => new Barrier(alice, PATH).set(),
+      ];
+      for (const call of calls) await aboveLock(alice, () => expect(call()).rejects.toThrow('/app is a directory'));
+      expect(await new Sequence(alice, PATH).next()).toBe(1);
     },
-    'a counter above a lock keeps its value': async ({ alice }) => {
-      await aboveLock(alice, () => new Counter(alice, PATH).add(1));
-      expect(await new Counter(alice, PATH).value()).toBe(1);
+    'they accept a directory that has been written to': async ({ alice }) => {
+      await alice.ensurePath(`${PATH}/child`);
+      await alice.setData(PATH, '');
+      await new Barrier(alice, PATH).set();
+      expect([await new Counter(alice, PATH).add(1), await new Sequence(alice, PATH).next()]).toEqual([1, 2]);
     },
-    'a barrier above a lock stays set until it is removed': async ({ alice }) => {
-      const barrier = new Barrier(alice, PATH);
-      await aboveLock(alice, () => barrier.set());
-      await timesOut(barrier.wait({ timeoutMs: 100 }));
-      await barrier.remove();
-      expect(await alice.exists(PATH)).toBeNull();
+    'an ephemeral node stays ephemeral': async ({ alice }) => {
+      await alice.create(PATH, '', { mode: CreateMode.ephemeral });
+      await new Sequence(alice, PATH).next();
+      expect(await alice.getEphemerals()).toEqual([PATH]);
     },
     'a counter in a container that has had no child yet keeps its value': async ({ alice }) => {
       await alice.create(PATH, '', { mode: CreateMode.container });
@@ -195,16 +199,6 @@ describe('when the server removes empty containers,', () => {
       for (const path of ['/c', '/f', '/f']) await new Barrier(alice, path).set();
       for (const path of ['/a', '/b', '/c']) expect((await bob.getACL(path)).acl).toEqual(acl);
       for (const name of 'abcdef') expect((await bob.getChildren(`/${name}`)).children).toEqual([]);
-    },
-    'the child that keeps a node is no member of a group or a double barrier': async ({ alice }) => {
-      await aboveLock(alice, () => new Sequence(alice, PATH).next());
-      await timesOut(enter(alice));
-      expect([...(await joinGroup(alice, PATH, 'alice')).members.keys()]).toEqual(['alice']);
-    },
-    'a sequence refuses a node that it may not keep': async ({ alice }) => {
-      await new Mutex(alice, `${PATH}/lock`).acquire();
-      await alice.setACL(PATH, openAcl(Perms.read | Perms.write));
-      await expect(new Sequence(alice, PATH).next()).rejects.toThrow('/app may be a container');
     },
     'a counter starts at 0 each time that its data is emptied': async ({ alice }) => {
       for (let round = 0; round < 3; round++) {

@@ -1,30 +1,38 @@
 /**
- * Keeps the server from deleting a node that holds a recipe's state (Zoowalk only).
+ * The node in which a counter, a sequence or a barrier keeps its state, and which the server must never delete (Zoowalk only).
  *
- * A node that the recipe has not created may be a container, as the parents of a lock are, and no client can tell a
- * container from a persistent node.
+ * A node that nobody has written to may be a container, as the parents of a lock are, and no client can tell a container from
+ * a persistent node.
  */
 import type { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { OperationError } from '#10-client-cnxn/client-errors.js';
+import { NO_SESSION } from '#06-network-protocol/ids.js';
+import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { replaceNode } from '#13-curator/nodes/replace-node.js';
+import { readCurrentStat } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
-
-/** The server deletes only an empty container, so this child makes any directory permanent. */
-export const PERMANENT_CHILD = '_keep';
-
-export const permanentChildOf = (path: string): string => `${path === '/' ? '' : path}/${PERMANENT_CHILD}`;
 
 /** Another client, or the server, has changed the node since it was read. */
 const CONFLICT_CODES = [ErrorCode.BadVersion, ErrorCode.NodeExists, ErrorCode.NoNode, ErrorCode.NotEmpty];
 
+export const isUnwritten = ({ dataLength, version }: Stat): boolean => dataLength === 0 && version === 0;
+
+/** @throws {InvalidArgumentError} if the node may be a container that the server is going to delete */
+export function refuseDirectory(path: string, stat: Stat | null): void {
+  if (!stat || !isUnwritten(stat) || stat.cversion === 0) return;
+  throw new InvalidArgumentError(
+    `${path} is a directory, and the server may delete it as an empty container; use another path, or call setData('${path}', '') once if you know that it is persistent`,
+  );
+}
+
 /**
- * Reads the node of a counter or a sequence. One that has no value yet is first created, or made permanent. Idempotent.
+ * Reads the node of a counter or a sequence, after making sure that it exists and stays. Idempotent.
  * @param zero the initial value. Version 0 never has another, so a delayed replacement cannot undo an update.
+ * @throws {InvalidArgumentError} (as a rejection) if the node is a directory
  */
-export async function readPermanentNode(
+export async function readStateNode(
   session: ZooKeeper,
   path: string,
   zero: Buffer,
@@ -32,30 +40,17 @@ export async function readPermanentNode(
 ): Promise<{ data: Buffer | null; stat: Stat }> {
   for (;;) {
     const node = await session.getData(path, { signal }).catch(ignoreNoNode);
-    if (node?.data?.length) return node;
+    if (node && (!isUnwritten(node.stat) || node.stat.ephemeralOwner !== NO_SESSION)) return node;
     try {
       if (!node) {
         await session.ensurePath(path.slice(0, path.lastIndexOf('/')) || '/', { signal });
         await session.create(path, zero, { signal });
-      } else if (node.stat.cversion !== 0) {
-        await addPermanentChild(session, path, signal);
-        return await session.getData(path, { signal });
-      } else if (!(await tryReplace(session, path, node.stat, zero, signal))) return node;
+      } else if (node.stat.cversion !== 0) refuseDirectory(path, await readCurrentStat(session, path, signal));
+      else if (!(await tryReplace(session, path, node.stat, zero, signal))) return node;
     } catch (error) {
       if (!CONFLICT_CODES.some((code) => hasErrorCode(error, code))) throw error;
     }
   }
-}
-
-/** @throws {OperationError} NoAuth, or NoNode if the server has already deleted the directory */
-export async function addPermanentChild(session: ZooKeeper, path: string, signal?: AbortSignal): Promise<void> {
-  await session.create(permanentChildOf(path), '', { signal }).catch((error: unknown) => {
-    if (hasErrorCode(error, ErrorCode.NoAuth)) {
-      const detail = `${path} may be a container, which only a child can keep; use a path without children`;
-      throw new OperationError(ErrorCode.NoAuth, error as OperationError, detail);
-    }
-    if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
-  });
 }
 
 /**
