@@ -162,7 +162,7 @@ function releaseUnusedWatches(cnxn: ClientCnxn): void {
 async function releaseServerWatch(cnxn: ClientCnxn, path: string): Promise<void> {
   // The caller is in the middle of processing a reply or an event.
   await Promise.resolve();
-  if (!cnxn.isConnected || !cnxn.watches.isUnused(path)) return;
+  if (cnxn.keeperState === 'Disconnected' || !cnxn.watches.isUnused(path)) return;
   await cnxn.submit(removalRequest(cnxn, path, WATCH_TYPES.any.code, false)).catch(({ code }: OperationError) => {
     if (code === ErrorCode.ThrottledOp) void releaseServerWatch(cnxn, path);
   });
