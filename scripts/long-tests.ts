@@ -25,7 +25,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
   ],
   'simulations with many seeds or large data': [
     'chapters/01-data-model/path-map.test.ts',
-    'chapters/10-client-cnxn/watches/rearming-programs.node.test.ts',
+    'tests/chapters/10-client-cnxn/watches/rearming-programs.node.test.ts',
     'chapters/13-curator/tree-cache.test.ts',
     'chapters/29-zab/member/ensemble-restore.test.ts',
     'chapters/32-storage/{database,snapshot-task}.test.ts',

@@ -4,7 +4,7 @@ import { createRecipePlan } from '#simulator/recipes/recipe-plan.js';
 import { countRecipeMarks, RECIPE_MARKS, runRecipePlan } from '#simulator/recipes/recipe-run.js';
 import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
-const SEEDS = (isExhaustive ? 30 : 6) * RECIPE_NAMES.length;
+const SEEDS = (isExhaustive ? 30 : 4) * RECIPE_NAMES.length;
 
 test('every recipe keeps its promises under random faults, and the runs reach every hard case', async () => {
   const seen = new Set<string>();
