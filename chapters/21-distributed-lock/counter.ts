@@ -4,7 +4,6 @@
  *
  * @apache curator.DistributedAtomicLong, curator.SharedCount
  */
-
 import { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';

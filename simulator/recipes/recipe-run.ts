@@ -5,20 +5,19 @@
  * - `calls-complete`: every call ends within its limits, once the faults are over.
  */
 import type { RequestHeader } from '#05-jute/records/proto.js';
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import type { Violation } from '#simulator/checkers/zab-checker.js';
 import { MAX_FAULT_MS } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
 import { formatPlan, shrinkCandidates } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { ensembleOptionsOf } from '#simulator/cluster/ensemble/ensemble-setup.js';
 import { occurrenceAtClient } from '#simulator/cluster/ensemble/protocol-events.js';
-import { CLIENT_PORT, ConnectError, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { type PacketEntry, Transcript } from '#simulator/cluster/server/transcript.js';
 import { RECIPE_MODELS } from '#simulator/recipes/models/recipe-models.js';
 import type { RecipePlan } from '#simulator/recipes/recipe-plan.js';
 import { BrokenPromise, ensure, History, type RecipeModel, RecipeProcess } from '#simulator/recipes/recipe-process.js';
+import { ignoreSessionLoss } from '#simulator/workloads/lock-workload.js';
 import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { shrinkPlan } from '#simulator/world/shrink-plan.js';
 
@@ -141,7 +140,7 @@ export class RecipeRun {
     const random = zoo.simulation.random.fork(`${name} at ${zoo.simulation.nowMs}`);
     while (!this.isStopped) {
       const options = { sessionTimeoutMs, renewSession, retryDelayMs: RETRY_DELAY_MS };
-      const client = await zoo.connect(name, options).catch(ignoreFailedConnect);
+      const client = await zoo.connect(name, options).catch(ignoreSessionLoss);
       if (!client) continue;
       const process = new RecipeProcess(zoo.simulation.machine(name), client, random, history);
       history.record(process, 'starts');
@@ -162,8 +161,3 @@ export class RecipeRun {
 /** Most requests are reads and pings, whose loss or delay does little harm, so only writes trigger faults. */
 const isWrite = ({ packet }: PacketEntry): boolean =>
   packet.kind === 'request' && WRITES.includes((packet.details.header as RequestHeader).type);
-
-function ignoreFailedConnect(error: unknown): null {
-  if (error instanceof ConnectError || hasErrorCode(error, ErrorCode.SessionExpired)) return null;
-  throw error;
-}

@@ -3,7 +3,7 @@
  *
  * The client cannot tell when the server expires that session. Until then, a request that is delayed in the network can
  * still take effect, even after its retry in the next session has. Servers accept a session's requests only from its latest
- * connection, so the client resumes the session once more, and sends nothing.
+ * connection, so the client resumes the session on a new one, and sends nothing.
  */
 import type { Address, World } from '#00-introduction/world.js';
 import { DEFAULT_MAX_BUFFER_BYTES } from '#04-serialization/binary-archive.js';

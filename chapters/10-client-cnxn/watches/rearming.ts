@@ -131,7 +131,7 @@ function childOf(caller: Lineage, call: WatcherCall, watch: string, others: Watc
 function isCopy({ watch, parent, sessionAncestors }: Lineage, call: WatcherCall): boolean {
   const setsOwnWatch = call.replacements.has(watch);
   if (setsOwnWatch && parent && call.replacements.has(parent.watch)) return true;
-  // A watcher that only sets another one may be the end of a short chain. A longer chain is taken for a cycle.
+  // A watcher that only sets another one may be the end of a short chain. A longer chain is treated as a cycle.
   return call.isSessionEvent && sessionAncestors.length >= (setsOwnWatch ? 1 : 2);
 }
 

@@ -3,7 +3,6 @@
  *
  * Invariant: every write and delete is conditional on the version of a node that was not a successor's when it was read.
  */
-
 import type { Buffer } from 'node:buffer';
 import type { ACL, Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';

@@ -4,7 +4,6 @@
  *
  * @apache curator.RetryLoop
  */
-
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { trackCleanup } from '#13-curator/retries/cleanups.js';

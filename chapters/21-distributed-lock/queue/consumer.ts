@@ -4,7 +4,6 @@
  * The cost of a listing grows with the queue's length, so the head of each listing is cached. The cache is used only
  * while no item has been added or returned to the queue, because such an item may belong in front.
  */
-
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';

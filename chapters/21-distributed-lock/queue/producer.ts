@@ -5,7 +5,6 @@
  * Invariant: with `maxItems`, every batch increments the version of `entries` and is conditional on the version that
  * was read together with the item count. No other batch can then have been added since the count was read.
  */
-
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';

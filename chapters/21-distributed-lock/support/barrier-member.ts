@@ -5,12 +5,13 @@
  * Invariant: a client deletes all such nodes of its own before it registers a member.
  */
 import type { World } from '#00-introduction/world.js';
-import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { randomUuid } from '#13-curator/protected-create.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
-import { ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { guaranteedDelete } from '#13-curator/retries/retry-loop.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
 import { listChildren } from '#21-distributed-lock/support/contenders.js';
+import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
 
 /** The UUIDs of one client's members share this many characters. All sessions of a client have one `World`. */
 const PREFIX_LENGTH = 18;
@@ -43,10 +44,7 @@ export class BarrierMember {
     const abandoned = (await listChildren(session, directory, signal)).filter(
       (child) => child.includes(this.prefix) && ![...this.active].some(({ name }) => child.includes(name)),
     );
-    for (const child of abandoned) {
-      const remove = () => session.delete(makePath(directory, child), ANY_VERSION, { signal });
-      await withRetry(session, remove, signal).catch(ignoreNoNode);
-    }
+    for (const child of abandoned) await abortable(guaranteedDelete(session, makePath(directory, child)), signal);
     this.active.add(this);
   }
 

@@ -2,7 +2,6 @@
  * Deletes a node whose name other clients reuse, such as a claim on a queue item. An unconditional delete could remove
  * the next owner's node, for example when it is retried after a lost reply.
  */
-
 import type { Stat } from '#05-jute/records/data.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { readCurrentStat } from '#13-curator/retries/catch-up.js';

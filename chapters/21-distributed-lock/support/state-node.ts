@@ -1,7 +1,7 @@
 /**
  * The node in which a counter, a sequence or a barrier keeps its state, and which the server must never delete (Zoowalk only).
  *
- * A node that nobody has written to may be a container, as the parents of a lock are, and no client can tell a container from
+ * A node that has never had data may be a container, as the parents of a lock are, and no client can tell a container from
  * a persistent node.
  */
 import type { Buffer } from 'node:buffer';

@@ -3,7 +3,7 @@
  *
  * - `locks-exclude`: no more holders at a time than the lock allows.
  * - `tokens-increase`, from one exclusive holder to the next.
- * - `inspection-is-current`: a list of contenders includes whoever holds the lock throughout the call.
+ * - `inspection-is-current`: a list of contenders includes any client that holds the lock throughout the call.
  * - `no-contender-stays-behind`, after a release, a timeout or an abort.
  */
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';

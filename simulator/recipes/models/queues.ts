@@ -45,7 +45,11 @@ export function queueModel(history: History, random: SeededRandom): RecipeModel 
       const takes = history.of<QueueItem>('take');
       const left: QueueItem[] = [];
       for (let item = await queue.tryTake(); item; item = await queue.tryTake()) left.push(item);
-      ensure('no-item-stays-hidden', left.length === (await queue.size()), 'an item is claimed by nobody who knows it');
+      ensure(
+        'no-item-stays-hidden',
+        left.length === (await queue.size()),
+        'an item still has the claim of a call that has ended',
+      );
       const items = [...takes.flatMap(({ result }) => result ?? []), ...left];
       for (const put of history.of('put'))
         ensureOnce(put, new Set(items.filter(({ data }) => String(data) === put.input).map(({ path }) => path)).size);
