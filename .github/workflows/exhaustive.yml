@@ -25,6 +25,8 @@ jobs:
       ZOOWALK_REQUIRE_PEERS: '1'
     steps:
       - uses: actions/checkout@v5
+      # The checkout belongs to the runner's user, so git would refuse it to the container's root.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm ci
       - run: npm run setup:peers -- --all
       - run: npm run test:exhaustive -- ${{ matrix.parts }}

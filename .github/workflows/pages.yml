@@ -25,7 +25,7 @@ jobs:
         with:
           persist-credentials: false
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - uses: actions/setup-node@v5
         with:
           node-version: '20'
@@ -39,7 +39,7 @@ jobs:
           ZOOWALK_SITE_URL: ${{ steps.pages.outputs.origin }}
           ZOOWALK_SITE_BASE_URL: ${{ steps.pages.outputs.base_path }}
           ZOOWALK_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: site/build
 
@@ -55,4 +55,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5

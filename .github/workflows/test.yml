@@ -39,8 +39,10 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
+      # The checkout belongs to the runner's user, so git would refuse it to the container's root.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # .ci/run installs the newest Node with micromamba.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
