@@ -2,10 +2,11 @@
 import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import type { GradeResult } from './grading/result.js';
 import { readReleasedAnswers } from './migration/released-answers.node.js';
 import { fileNamesOf } from './migration/releases.node.js';
@@ -13,7 +14,7 @@ import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace
 import { readWrongAnswers } from './verify/known-answers.node.js';
 import { isCurrentFilePassing } from './workspace/progress.node.js';
 
-// Some tests grade a whole class, and the watchdog may take minutes to report a hang.
+// Some tests grade a whole class, and a busy machine may take minutes to use up a CPU limit.
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
 
 let lab: Lab;
@@ -24,7 +25,7 @@ beforeAll(async () => {
   const labs = await loadLabs();
   lab = findLab(labs, '11');
   workspace = copyWorkspace(labs);
-  cpSync(join(projectRoot, 'solutions'), workspace.path('solutions'), { recursive: true });
+  copyTree(join(projectRoot, 'solutions'), workspace.path('solutions'));
   answer = readFileSync(workspace.referenceFile(lab), 'utf8');
 });
 afterAll(() => workspace[Symbol.dispose]());
@@ -317,7 +318,7 @@ test("class writes CSV and JSON, and leaves the teacher's files untouched", asyn
 
 test('the autograder works in an empty directory and keeps its seeds secret', async () => {
   writeFileSync(workspace.path('seeds.txt'), '424242\n');
-  cpSync(join(projectRoot, 'package-lock.json'), workspace.path('package-lock.json'));
+  copyTree(join(projectRoot, 'package-lock.json'), workspace.path('package-lock.json'));
   const { out } = await run([
     'autograder',
     '11',
@@ -329,6 +330,8 @@ test('the autograder works in an empty directory and keeps its seeds secret', as
   expect(out).toContain('gradescope-lab-11.zip');
   const workflow = readFileSync(workspace.path('made/github/.github/workflows/lab-11.yml'), 'utf8');
   expect(workflow).toContain('npm run --silent lab 11 -- --all');
+  const ownWorkflow = readFileSync(new URL('../../.github/workflows/test.yml', import.meta.url), 'utf8');
+  for (const [action] of workflow.matchAll(/uses: .*/g)) expect(ownWorkflow).toContain(action);
 
   const empty = workspace.path('gradescope');
   const files = unzipSync(readFileSync(workspace.path('made/gradescope-lab-11.zip')));
@@ -370,7 +373,7 @@ test('an unsafe answer earns half of the points, unless the teacher turns the ca
     { points: half, violated: ['mutual-exclusion'] },
   ]);
 
-  cpSync(join(projectRoot, 'package-lock.json'), workspace.path('package-lock.json'));
+  copyTree(join(projectRoot, 'package-lock.json'), workspace.path('package-lock.json'));
   await run(['autograder', '0', '--uncapped', '--out', folder]);
   expect(readFileSync(join(folder, 'github/.github/workflows/lab-00.yml'), 'utf8')).toContain('--all --uncapped');
   const script = unzipSync(readFileSync(join(folder, 'gradescope-lab-00.zip'))).run_autograder as Uint8Array;

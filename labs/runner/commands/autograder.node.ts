@@ -2,7 +2,7 @@
  * `npm run lab -- autograder 11`: generates the files for grading a lab on a course platform.
  *
  *     autograder/gradescope-lab-11.zip                      upload to Gradescope as is
- *     autograder/github/.github/workflows/lab-11.yml        add to the template of a GitHub Classroom assignment
+ *     autograder/github/.github/workflows/lab-11.yml        add to a template repository on GitHub
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -28,7 +28,7 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
   writeFileSync(zip, createGradescopeZip(await loadLabs(), lab, seeds, gradingFlags));
   writeFileSync(workflow, renderWorkflow(lab, gradingFlags));
   console.log(`\n${zip}\n  Gradescope: upload it as the autograder, with the base image Ubuntu 22.04 or later.`);
-  console.log(`\n${workflow}\n  GitHub Classroom: add it to the template repository (see site/for-teachers.md).`);
+  console.log(`\n${workflow}\n  GitHub Actions: add it to a template repository (see site/for-teachers.md).`);
   if (seeds !== null) console.log(`\nThe zip adds runs that are derived from your seeds. The workflow does not.`);
 }
 
@@ -99,7 +99,7 @@ cd "$root/source/${ZIP_PROJECT_DIR}"
 npm run --silent lab -- gradescope ${Number(lab.number)} "$root/submission" "$root/results/results.json"${hasSeeds ? ' --seeds "$root/source/seeds.txt"' : ''}${gradingFlags}
 `;
 
-// ----------------------------------------------------------------------------------------- GitHub Classroom
+// ------------------------------------------------------------------------------------------- GitHub Actions
 
 const renderWorkflow = (
   { number, folder, manifest }: Lab,
@@ -114,8 +114,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
         with:
           node-version: ${NODE_MAJOR}
           cache: npm

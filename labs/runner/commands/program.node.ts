@@ -13,7 +13,7 @@ import { doctor } from './doctor.node.js';
 import { diff, reset, solution, update } from './file-commands.node.js';
 import { hint } from './hint.node.js';
 import { picture } from './picture.node.js';
-import { run, watch } from './run.node.js';
+import { gradeStarted, run, watch } from './run.node.js';
 import { serve } from './serve.node.js';
 import type { WrongFlags } from './wrong.node.js';
 
@@ -44,6 +44,7 @@ const HELP = `
 The command follows the lab number, and flags follow --:
   npm run lab                    list the labs and your progress
   npm run lab 11                 grade your file (the first run creates it)
+  npm run lab all                grade every lab that you have started
   npm run lab 11 watch           grade your file on every save
   npm run lab 11 hint            show the next hint
   npm run lab 11 -- --check u3   run one check and show its trace
@@ -63,7 +64,7 @@ By default, the server listens on port 2181 and stores its data in
 `;
 
 /** Commands that precede the lab number or take none. */
-const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'gradescope', 'finale', 'list', 'doctor', 'help']);
+const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'gradescope', 'finale', 'list', 'all', 'doctor', 'help']);
 
 /** The usage as typed after `npm run lab`: the lab number before the command, and flags after `--`. */
 function formatUsage(command: Command): string {
@@ -74,7 +75,7 @@ function formatUsage(command: Command): string {
     return argument.required ? `<${text}>` : `[${text}]`;
   });
   if (GLOBAL_COMMANDS.has(name))
-    return ['--', name, ...args, '[options]'].join(' ').replace(/^-- (finale|list|doctor|help)/, '$1 --');
+    return ['--', name, ...args, '[options]'].join(' ').replace(/^-- (finale|list|all|doctor|help)/, '$1 --');
   const subcommand = name === 'run' ? [] : [name];
   return [...args.slice(0, 1), ...subcommand, ...args.slice(1), '-- [options]'].join(' ');
 }
@@ -111,6 +112,13 @@ export function createProgram(labs: readonly Lab[]): Command {
     .action(async (options) => {
       // It needs a package that may be missing, which `requirePackages` must report first.
       const { list } = await import('./list.node.js');
+      list(labs, options);
+    });
+  addCommand('all', 'grade every lab that you have started, and list them')
+    .option('--json', 'print the list as JSON')
+    .action(async (options) => {
+      const { list } = await import('./list.node.js');
+      process.exitCode = (await gradeStarted(labs)) ? 0 : 1;
       list(labs, options);
     });
   addCommand('run', 'grade your file')
@@ -226,7 +234,7 @@ export function createProgram(labs: readonly Lab[]): Command {
       const { gradeClass } = await import('./class.node.js');
       await gradeClass(labs, folder, options);
     });
-  addCommand('autograder', 'for teachers: generate a Gradescope zip and a GitHub Classroom workflow')
+  addCommand('autograder', 'for teachers: generate a Gradescope zip and a workflow for a template repository')
     .argument('<lab>', 'the lab number', parseLab)
     .option('--seeds <file>', 'secret seeds, which add runs to the public ones')
     .option(...UNCAPPED)
@@ -248,7 +256,7 @@ export function createProgram(labs: readonly Lab[]): Command {
 
 /** The labs in which a command reads the learner's file. `watch` migrates on every save instead. */
 function labsToMigrate(command: Command, labs: readonly Lab[]): readonly Lab[] {
-  if (['list', 'finale', 'doctor'].includes(command.name())) return labs;
+  if (['list', 'all', 'finale', 'doctor'].includes(command.name())) return labs;
   if (GLOBAL_COMMANDS.has(command.name()) || command.name() === 'watch') return [];
   return [command.processedArgs[0] as Lab, ...(command.opts<{ with?: Lab[] }>().with ?? [])];
 }
