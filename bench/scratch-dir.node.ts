@@ -4,8 +4,9 @@
  *
  * They all live in one directory under the repository's `.scratch/`, so every server writes to the same disk.
  */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { repositoryRoot } from './repository.node.js';
 
 let root: string | null = null;
@@ -25,7 +26,7 @@ export function createScratchDir(name: string): string {
 
 function cleanUp(): void {
   // Retry, because a server that was just killed may still create a file.
-  if (root !== null) rmSync(root, { recursive: true, force: true, maxRetries: 10, retryDelay: 50 });
+  if (root !== null) removeTree(root, 10);
 }
 
 function exitOnSignal(_name: string, number: number): void {

@@ -16,11 +16,12 @@
  *
  * Dependencies are bundled, so installing zoowalk installs nothing else. NOTICE must list each of them.
  */
-import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type InputOptions, type OutputOptions } from 'rolldown';
 import ts from 'typescript';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 
 const project = fileURLToPath(new URL('..', import.meta.url));
 const out = resolve(process.argv[2] ?? join(project, 'dist'));
@@ -37,7 +38,7 @@ const EXECUTABLE_URL = `const executableUrl = (() => {
   return name.startsWith('file:') ? name : process.getBuiltinModule('node:url').pathToFileURL(name).href;
 })();`;
 
-rmSync(out, { recursive: true, force: true });
+removeTree(out);
 await Promise.all([bundleCommand(), bundleLibrary()]);
 writeTypes();
 

@@ -3,11 +3,12 @@
  * each of them. Without this, a rule that never fires would be indistinguishable from clean code.
  */
 
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { HANG_TIMEOUT_MS, runProgram } from '#tests/processes/child-process.node.js';
 import { commandLine } from './programs.node.js';
 
@@ -17,7 +18,7 @@ const scratch = mkdtempSync(join(tmpdir(), 'zoowalk-lint-'));
 const RULES = ['biome.json', '.gitignore', '.dependency-cruiser.mjs', 'package.json', 'tsconfig.json', 'scripts'];
 
 beforeAll(() => {
-  for (const name of RULES) cpSync(join(project, name), join(scratch, name), { recursive: true });
+  for (const name of RULES) copyTree(join(project, name), join(scratch, name));
   symlinkSync(join(project, 'node_modules'), join(scratch, 'node_modules'), 'junction');
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -165,6 +166,11 @@ const LINES: readonly [line: string, advice: string | null, inNodeFiles?: 'every
   ['switch (a) { case Other.create: use(a); }', null],
   ['use({ ...{ use }, a: 1 });', 'Write these properties directly', 'everywhere'],
   ['use({ ...(use ? { use } : {}) });', null],
+  ['cpSync(a, b);', 'Use copyTree', 'everywhere'],
+  ['rmSync(a, { force: true });', 'Use removeTree', 'everywhere'],
+  ["use(new URL('a', import.meta.url).pathname);", 'Use fileURLToPath', 'everywhere'],
+  ["globSync(join(a, '*.ts'));", 'as cwd', 'everywhere'],
+  ["globSync('*.ts', { cwd: join(a, b) });", null],
   ['use(0 as any);', 'Unexpected any', 'everywhere'],
 ];
 

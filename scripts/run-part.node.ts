@@ -1,8 +1,9 @@
 /** Runs one part of `npm test` as a child process, and collects what failed. */
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { outcomeFile, type VitestOutcome } from '#tests/harness/outcome-reporter.node.js';
 import { endedChildrenCpuSeconds } from '#tests/processes/process-stat.node.js';
 import { commandLine } from './programs.node.js';
@@ -65,7 +66,7 @@ async function runCheck(part: TestPart): Promise<Outcome> {
 
 /** Vitest redraws its own lines, so it gets the terminal, and a reporter writes its failures to a file. */
 async function runVitest(part: TestPart): Promise<Outcome> {
-  rmSync(outcomeFile, { force: true });
+  removeTree(outcomeFile);
   const exitCode = await run({ ...part, args: [...part.args, ...REPORTERS] });
   const outcome = existsSync(outcomeFile) ? (JSON.parse(readFileSync(outcomeFile, 'utf8')) as VitestOutcome) : null;
   return { counts: countsFromVitest(outcome, exitCode), failures: outcome?.failures ?? [] };

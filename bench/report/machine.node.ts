@@ -1,8 +1,9 @@
 /** Describes the hardware and software that a benchmark ran on. */
 import { execFileSync, type StdioOptions } from 'node:child_process';
-import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs';
+import { closeSync, fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { cpus, release, totalmem, type } from 'node:os';
 import { join } from 'node:path';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { javaVersion } from '#tests/peers/jdk.node.js';
 import { apacheVersion } from '#tests/peers/peers.node.js';
 import { repositoryRoot } from '../repository.node.js';
@@ -55,6 +56,6 @@ function measureFsyncs(): number {
     return Math.round((count / (performance.now() - startMs)) * 1000);
   } finally {
     closeSync(file);
-    rmSync(dir, { recursive: true });
+    removeTree(dir);
   }
 }

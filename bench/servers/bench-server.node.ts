@@ -4,9 +4,10 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { closeSync, cpSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
+import { copyTree, removeTree } from '#runtime/node/file-tree.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { isApacheServerInstalled, startApacheServer } from '#tests/peers/apache-server.node.js';
 import { spawnManaged } from '#tests/processes/child-process.node.js';
@@ -94,7 +95,7 @@ export async function startServer(
   const dataDir = join(dir, 'data');
   mkdirSync(dataDir);
   if (initialDataDir !== undefined) {
-    cpSync(initialDataDir, dataDir, { recursive: true });
+    copyTree(initialDataDir, dataDir);
     // Flush the copy, or the server's first fsync would have to wait for it.
     spawnSync('sync', ['-f', dataDir]);
   }
@@ -112,7 +113,7 @@ async function launch(kind: Competitor, dir: string, zooCfg: ZooCfg, caCert?: st
   const [readyAtMs, { pid, output, kill }] = await Promise.all([ready, starting]);
   const stop = async () => {
     await kill();
-    rmSync(dir, { recursive: true, force: true });
+    removeTree(dir);
   };
   return {
     kind: nameOf(kind),

@@ -1,7 +1,8 @@
 /** The servers that a benchmark compares: the built-in kinds, and Zoowalk at another revision or on another Node.js. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { hasSourceNewerThan } from '#runtime/node/stale-bundle.node.js';
 import { repositoryRoot } from '../repository.node.js';
 import type { ServerKind, Variant } from '../results.js';
@@ -69,6 +70,6 @@ export function onOtherNode(path: string): VariantBuild {
 
 function copyOurBuild(): string {
   const dir = createScratchDir('build');
-  for (const name of BUILD_FILES) cpSync(join(repositoryRoot, name), join(dir, name), { recursive: true });
+  for (const name of BUILD_FILES) copyTree(join(repositoryRoot, name), join(dir, name));
   return join(dir, BUNDLE);
 }

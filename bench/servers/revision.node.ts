@@ -3,8 +3,9 @@
  *
  * Invariant: `.scratch/revisions/COMMIT` exists only if its build is complete, because it is renamed into place.
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { copyTree, removeTree } from '#runtime/node/file-tree.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 import { commandLine } from '../../scripts/programs.node.js';
@@ -96,7 +97,7 @@ async function runStep(title: string, [command, args]: [string, string[]], cwd: 
 function copyToCache(sources: string, cached: string): void {
   mkdirSync(dirname(cached), { recursive: true });
   const staging = mkdtempSync(`${cached}-`);
-  for (const name of BUILD_FILES) cpSync(join(sources, name), join(staging, name), { recursive: true });
-  rmSync(cached, { recursive: true, force: true });
+  for (const name of BUILD_FILES) copyTree(join(sources, name), join(staging, name));
+  removeTree(cached);
   renameSync(staging, cached);
 }

@@ -1,10 +1,11 @@
 /** Draws the site's preview image and the README's picture with Chromium. They are committed, so the build needs no browser. */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { chromium } from 'playwright-core';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { assertInstalled, chromiumBinary, peers } from '#tests/peers/peers.node.js';
 
 interface Images {
@@ -39,6 +40,6 @@ async function render(site: string): Promise<Images> {
     const { renderImages } = createRequire(outfile)(outfile) as { renderImages(): Promise<Images['markup']> };
     return { css: readFileSync(join(directory, 'images.css'), 'utf8'), markup: await renderImages() };
   } finally {
-    rmSync(directory, { recursive: true });
+    removeTree(directory);
   }
 }

@@ -3,9 +3,10 @@
  *
  * Invariant: a file is served only if the stamp of its step matches the latest fingerprint.
  */
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Unlock } from '#commands/server/directory-lock.node.js';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import type { Substitute } from './static-server.node.js';
 
 /** In order, with the URL paths that each step writes. The first match counts, from the last step backward. */
@@ -81,7 +82,7 @@ export class LocalBuild {
     if (this.isBuilt(step)) return;
     const fingerprint = this.latest;
     try {
-      if (step === 'book') rmSync(directory, { recursive: true, force: true });
+      if (step === 'book') removeTree(directory);
       await runStep(step);
       writeFileSync(this.stampOf(step), fingerprint);
     } catch (error) {

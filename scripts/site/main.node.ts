@@ -1,7 +1,8 @@
 /** Implements `npm run site`, `npm run site:build`, `npm run serve`, and the `site` part of `npm test`. */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { integerBetween } from '#runtime/node/option-parsers.node.js';
 import { DEFAULT_PORT, serveToReader } from './read.node.js';
 import {
@@ -76,7 +77,7 @@ async function build(outDir: string, docusaurusArgs: readonly string[], env: Nod
 /** Only the pages are live. The other steps run once, beside the server. */
 async function startDevelopmentServer(args: readonly string[]): Promise<void> {
   const generated = join(siteDirectory, 'build-development');
-  rmSync(generated, { recursive: true, force: true });
+  removeTree(generated);
   mkdirSync(generated);
   const generate = async (): Promise<void> => {
     for (const step of ['downloads', 'reference'] as const) await runStep(step, generated, [], {});

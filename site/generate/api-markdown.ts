@@ -2,10 +2,11 @@
  * Generates the API reference with TypeDoc: one page per chapter file, and one per topic of the package's exports.
  * Any TypeDoc warning fails the build.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type ts from 'typescript';
+import { removeTree } from '../../chapters/runtime/node/file-tree.node';
 import { apiUrl, codeFolders, project } from '../book';
 import { chapterFiles, codePaths } from '../plugins/code-map';
 import { sourceUrl } from '../repository';
@@ -20,7 +21,7 @@ export async function apiMarkdown(program: ts.Program): Promise<Map<string, stri
     const pages = new Map(names.map((name) => [name.replaceAll('\\', '/'), readFileSync(join(out, name), 'utf8')]));
     return pages.set('index.md', indexPage());
   } finally {
-    rmSync(out, { recursive: true, force: true });
+    removeTree(out);
   }
 }
 

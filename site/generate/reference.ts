@@ -2,9 +2,10 @@
  * Writes the source pages and the API pages. There are thousands, so Docusaurus compiles only the viewer that draws them
  * (src/reference/viewer/). Each is a data file, and an HTML file that starts the viewer, so that any static host serves its URL.
  */
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
+import { removeTree } from '../../chapters/runtime/node/file-tree.node';
 import { project } from '../book';
 import { repositoryUrl } from '../repository';
 import { API_SIDEBAR, dataNameOf, type ReferencePage } from '../src/reference/viewer/page-format';
@@ -44,7 +45,7 @@ function createProgram(paths: readonly string[]): ts.Program {
 function writeHtmlFiles(outDir: string, urls: readonly string[]): void {
   const html = withoutContent(readFileSync(htmlFile(outDir, '/api/'), 'utf8'));
   // Docusaurus has rendered the viewer's route, which is not a page.
-  rmSync(htmlFile(outDir, '/source/'), { force: true });
+  removeTree(htmlFile(outDir, '/source/'));
   for (const url of urls) writeFile(htmlFile(outDir, url), html);
 }
 

@@ -3,9 +3,10 @@
  * the code, and comment lines are joined into paragraphs so that the browser can wrap them.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeTree } from '../../chapters/runtime/node/file-tree.node';
 import { project } from '../book';
 import { readProjectFile } from '../project-file';
 
@@ -40,7 +41,7 @@ export function formatAhead(texts: readonly string[]): void {
     for (const [index, text] of missing.entries())
       formatted.set(text, joinComments(readFileSync(fileOf(index), 'utf8')));
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeTree(directory);
   }
 }
 

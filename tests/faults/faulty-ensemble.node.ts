@@ -1,8 +1,9 @@
 /**
  * An ensemble of three server processes with injectable network and disk faults, monitored for crashes and memory use.
  */
-import { cpSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { copyTree, removeTree } from '#runtime/node/file-tree.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { MIB, RSS_LIMIT_BYTES, ZOO_CFG } from '#tests/faults/limits.js';
 import { ProxiedNetwork } from '#tests/faults/proxied-network.node.js';
@@ -55,13 +56,13 @@ export class FaultyEnsemble implements AsyncDisposable {
   }
 
   stallFsync(id: number): void {
-    rmSync(`${this.markerOf(id)}.reached`, { force: true });
+    removeTree(`${this.markerOf(id)}.reached`);
     writeFileSync(this.markerOf(id), '');
   }
 
   /** The stall starts when the server next calls fsync on its event loop, which a correct server may never do. */
   stallNextBlockingFsync(id: number): void {
-    rmSync(`${this.markerOf(id)}.reached`, { force: true });
+    removeTree(`${this.markerOf(id)}.reached`);
     writeFileSync(`${this.markerOf(id)}.armed`, '');
   }
 
@@ -74,7 +75,7 @@ export class FaultyEnsemble implements AsyncDisposable {
   async heal(): Promise<void> {
     this.network.heal();
     for (const id of SERVER_IDS) {
-      for (const suffix of ['.armed', '']) rmSync(`${this.markerOf(id)}${suffix}`, { force: true });
+      for (const suffix of ['.armed', '']) removeTree(`${this.markerOf(id)}${suffix}`);
     }
     for (const server of this.running.values()) void server.kill('SIGCONT');
     await this.startMissing();
@@ -94,7 +95,7 @@ export class FaultyEnsemble implements AsyncDisposable {
     for (const { id, dataDir } of this.servers.members.values()) {
       const outputs = this.started.filter((start) => start.id === id).map(({ server }) => server.logText());
       writeFileSync(join(directory, `server-${id}.log`), outputs.join('--- restarted ---\n'));
-      if (existsSync(dataDir)) cpSync(dataDir, join(directory, `data-${id}`), { recursive: true });
+      if (existsSync(dataDir)) copyTree(dataDir, join(directory, `data-${id}`));
     }
   }
 

@@ -1,6 +1,7 @@
 /** Runs a nested Vitest on one test file's source, to test how our helpers and reporters handle failures. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import type { FactsReport } from '#tests/harness/coverage-reporter.node.js';
 import type { VitestOutcome } from '#tests/harness/outcome-reporter.node.js';
 import { projectPath } from '#tests/harness/project-files.node.js';
@@ -60,7 +61,7 @@ export async function runVitestOn(testFile: string, env: Readonly<Record<string,
       outcome: JSON.parse(readFileSync(outcomeFile, 'utf8')) as VitestOutcome,
     };
   } finally {
-    rmSync(directory, { recursive: true });
+    removeTree(directory);
   }
 }
 

@@ -2,8 +2,9 @@
  * Installs the package as a user would get it. It is packed in a separate directory, which leaves the
  * checkout's dist/ untouched, and then installed offline into an empty project.
  */
-import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { isBuildCurrent } from '#tests/harness/current-build.node.js';
 import { projectPath } from '#tests/harness/project-files.node.js';
 import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
@@ -27,8 +28,8 @@ export interface PackedPackage {
 export async function installPacked(scratch: string): Promise<PackedPackage> {
   const stage = join(scratch, 'stage');
   mkdirSync(stage);
-  for (const name of ['package.json', 'README.md', 'LICENSE', 'NOTICE']) cpSync(projectPath(name), join(stage, name));
-  if (isBuildCurrent()) cpSync(projectPath('dist'), join(stage, 'dist'), { recursive: true });
+  for (const name of ['package.json', 'README.md', 'LICENSE', 'NOTICE']) copyTree(projectPath(name), join(stage, name));
+  if (isBuildCurrent()) copyTree(projectPath('dist'), join(stage, 'dist'));
   else
     await runOrThrow(process.execPath, ['--import', tsx, 'scripts/build.node.ts', join(stage, 'dist')], projectPath());
   const pack = await runOrThrow('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', scratch], stage);

@@ -1,5 +1,6 @@
 /** Rewrites a file that other processes may be reading or rewriting. */
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 
 const RETRY_MS = 10;
 
@@ -17,7 +18,7 @@ export function rewriteFile(path: string, rewrite: (text: string) => string, tim
     writeFileSync(lockPath, rewrite(readFileSync(path, 'utf8')));
     renameSync(lockPath, path);
   } catch (error) {
-    rmSync(lockPath, { force: true });
+    removeTree(lockPath);
     throw error;
   }
 }

@@ -1,7 +1,8 @@
 /** Temporary directories that Vitest removes. */
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, onTestFinished } from 'vitest';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { temporaryDirectory } from '#tests/harness/platform.node.js';
 
@@ -11,7 +12,7 @@ export const AWKWARD_PREFIX = 'zoowalk Jürgen 测试 ';
 /** Creates a directory for the current test. Call it in the test or in `beforeEach`. */
 export function testDirectory(prefix = 'zoowalk-'): string {
   const directory = temporaryDirectory(prefix);
-  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  onTestFinished(() => removeTree(directory));
   return directory;
 }
 

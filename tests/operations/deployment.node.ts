@@ -1,7 +1,8 @@
 /** An ensemble as its operator sees it: which members exist, which server each one runs, and where its files and ports are. */
-import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { openSession, type RawSession, type SessionOptions } from '#tests/clients/raw-session.node.js';
 import { Violation, waitUntilResolved, withDeadline } from '#tests/faults/violation.node.js';
@@ -146,7 +147,7 @@ export class Deployment implements AsyncDisposable {
   removeFiles(id: number): void {
     for (const directory of [this.snapshotDirectory(id), this.logDirectory(id)]) {
       mkdirSync(directory, { recursive: true });
-      for (const name of readdirSync(directory)) rmSync(join(directory, name), { recursive: true, force: true });
+      for (const name of readdirSync(directory)) removeTree(join(directory, name));
     }
   }
 

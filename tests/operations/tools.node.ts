@@ -1,9 +1,10 @@
 /** What an operator runs against one member: admin commands, the purge tool and cleanup scripts. */
 import type { Buffer } from 'node:buffer';
-import { readdirSync, rmSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { logsFrom, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { isPlausibleSnapshot } from '#20-data-files/snapshot-format.js';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
 import { Violation } from '#tests/faults/violation.node.js';
 import type { Deployment } from '#tests/operations/deployment.node.js';
@@ -45,11 +46,11 @@ export function keepNeeded(deployment: Deployment, id: number): void {
   const [snapshotDirectory, logDirectory] = [deployment.snapshotDirectory(id), deployment.logDirectory(id)];
   const newest = newestSnapshot(snapshotDirectory);
   for (const { name, zxid } of sortSnapshotNames(readdirSync(snapshotDirectory))) {
-    if (zxid < newest.zxid) rmSync(join(snapshotDirectory, name), { force: true });
+    if (zxid < newest.zxid) removeTree(join(snapshotDirectory, name));
   }
   const logs = sortLogNames(readdirSync(logDirectory));
   const needed = logsFrom(logs, newest.zxid);
-  for (const log of logs) if (!needed.includes(log)) rmSync(join(logDirectory, log.name), { force: true });
+  for (const log of logs) if (!needed.includes(log)) removeTree(join(logDirectory, log.name));
 }
 
 /** Skips incomplete files, because Apache writes a snapshot under its final name. */

@@ -2,9 +2,10 @@
  * Runs Debian's etcd as child processes, either a single server or a cluster. Each member gets its own ports and data
  * directory, and default settings otherwise.
  */
-import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { assertInstalled, etcdBinary, etcdctlBinary, peers } from '#tests/peers/peers.node.js';
@@ -105,7 +106,7 @@ export class EtcdUnderTest implements AsyncDisposable {
 
   async stop(): Promise<void> {
     await Promise.all(this.members.map((member) => member.kill()));
-    rmSync(this.directory, { recursive: true, force: true, maxRetries: 10, retryDelay: 50 });
+    removeTree(this.directory, 10);
   }
 }
 

@@ -3,9 +3,10 @@
  * class data sharing (CDS) archive does that work once. It is only a cache: without it, everything runs the same, but slower.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, rmSync, statSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, renameSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { projectPath } from '#tests/harness/project-files.node.js';
 import { mainJars } from '#tests/peers/jars.node.js';
 import { findJdkTool } from '#tests/peers/jdk.node.js';
@@ -70,7 +71,7 @@ export async function createClassArchive(): Promise<void> {
     // The rename is atomic, so a concurrent test run never sees a partial archive.
     renameSync(join(directory, 'classes.jsa'), archive);
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    removeTree(directory);
   }
 }
 

@@ -1,7 +1,8 @@
 /** Has Maven resolve the Java peers. */
 import { type StdioOptions, spawnSync } from 'node:child_process';
-import { copyFileSync, rmSync } from 'node:fs';
+import { copyFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { type Application, isPomResolved, mavenProject } from '#tests/peers/jars.node.js';
 import { FAST_STARTUP_OPTIONS } from '#tests/peers/java.node.js';
 import { javaVersion } from '#tests/peers/jdk.node.js';
@@ -35,7 +36,7 @@ export function resolveJavaPeers(application?: Application): void {
   console.log(`Downloading ${title} into ${directory}\nThis happens only once, and can take a minute.`);
   // The applications' directories are inside the main one, and must survive.
   for (const path of [resolvedPomFile, join(directory, 'lib'), join(directory, 'oldest')]) {
-    rmSync(path, { recursive: true, force: true });
+    removeTree(path);
   }
   // Without --update-snapshots, Maven would remember a missing artifact for a day.
   if (!runMaven('--batch-mode --quiet --update-snapshots validate', 'inherit', dirname(pomFile))) {

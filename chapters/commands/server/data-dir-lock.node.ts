@@ -5,7 +5,8 @@
  * The lock adds no file, because operators' scripts list, copy and clean these directories.
  */
 
-import { existsSync, realpathSync, rmdirSync, rmSync } from 'node:fs';
+import { existsSync, realpathSync, rmdirSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Address, DiskError, type World } from '#00-introduction/world.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
@@ -59,8 +60,8 @@ async function lockDataDirs(
       cleanups.push(await createAndLock(world, parent, autocreateDataDir));
       locked.add(realpathSync(dir));
       // A killed server of an earlier version leaves these behind.
-      rmSync(join(parent, 'zoowalk.sock'), { force: true });
-      rmSync(join(dir, 'in-use-by'), { force: true });
+      await rm(join(parent, 'zoowalk.sock'), { force: true });
+      await rm(join(dir, 'in-use-by'), { force: true });
     }
     return unlock;
   } catch (error) {

@@ -1,9 +1,10 @@
 /** Temporary directories that are removed when the process exits, even if a test fails or a signal stops it. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onExit } from 'signal-exit';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 
 const directories = new Set<string>();
@@ -20,11 +21,11 @@ export function createTempDirectory(): string {
 /** Does nothing unless `createTempDirectory` created the directory. */
 export function removeTempDirectory(directory: string): void {
   if (!directories.delete(directory)) return;
-  rmSync(directory, { recursive: true, force: true });
+  removeTree(directory);
   if (directories.size === 0) removeExitHandler();
 }
 
 /** Retries, because other processes that are exiting at the same time may still be writing there. */
 function removeAll(): void {
-  for (const directory of directories) rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
+  for (const directory of directories) removeTree(directory, 5);
 }

@@ -1,12 +1,12 @@
 /** The command line of `npm run bug`, run in a copy of the project. */
-import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 import { copyWorkspace, loadLabs, projectRoot } from '../project.node.js';
 
 const workspace = copyWorkspace(await loadLabs());
-cpSync(join(projectRoot, 'solutions'), workspace.path('solutions'), { recursive: true });
+copyTree(join(projectRoot, 'solutions'), workspace.path('solutions'));
 afterAll(() => workspace[Symbol.dispose]());
 
 const runCase = (command: string): Promise<RunResult> =>

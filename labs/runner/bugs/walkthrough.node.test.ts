@@ -1,7 +1,8 @@
 /** Solves case 1 as site/find-the-bug.md does, and compares the output with the page's transcripts. */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { copyWorkspace, loadLabs, projectRoot } from '../project.node.js';
 import { Theme } from '../report/theme.js';
 import { type BugContext, caseFilePath, loadCase, readCaseProgress } from './case-state.node.js';
@@ -16,7 +17,7 @@ const fenceAfter = (line: string, language = 'text'): string | undefined =>
 test('the walkthrough of case 1 matches the actual output', async () => {
   const labs = await loadLabs();
   using workspace = copyWorkspace(labs);
-  cpSync(join(projectRoot, 'solutions'), workspace.path('solutions'), { recursive: true });
+  copyTree(join(projectRoot, 'solutions'), workspace.path('solutions'));
   const context: BugContext = { workspace, labs, theme: new Theme({ width: 80, hasColor: false, hasUnicode: true }) };
   const loadedCase = loadCase(context, 1);
   const file = caseFilePath(context, loadedCase);

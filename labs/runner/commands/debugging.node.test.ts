@@ -1,9 +1,10 @@
 /** Follows a learner from a failed check of lab 15 to its cause: with prints, with Node's own debugger, and in the player. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { type PlayedRun, unpackRecording } from '../player/recording.js';
 import { copyWorkspace, findLab, loadLabs, projectRoot, projectWorkspace } from '../project.node.js';
 import { readWrongAnswers } from '../verify/known-answers.node.js';
@@ -54,7 +55,7 @@ beforeAll(async () => {
   const answer = readWrongAnswers(projectWorkspace, lab).find(({ name }) => name === 'wait-begins-once');
   source = answer?.text.replace('    const { vote } = this;\n', `$&    ${PRINT}\n`) ?? '';
   writeFileSync(workspace.learnerFile(lab), source);
-  cpSync(join(projectRoot, 'site/src'), workspace.path('site/src'), { recursive: true });
+  copyTree(join(projectRoot, 'site/src'), workspace.path('site/src'));
   replayText = (await startLab('15', '--check', 's5').finish()).output;
 });
 

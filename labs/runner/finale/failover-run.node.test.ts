@@ -1,6 +1,7 @@
 /** Runs real servers built from learner files, in a copy of the project. */
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs } from '../project.node.js';
 import { buildAndRun } from './build-and-run.node.js';
@@ -14,7 +15,7 @@ const all = await loadLabs();
 const labs = all.filter(({ number }) => isInZooKeeper(number));
 const workspace = copyWorkspace(all);
 afterAll(() => workspace[Symbol.dispose]());
-for (const lab of labs) cpSync(workspace.referenceFile(lab), workspace.learnerFile(lab));
+for (const lab of labs) copyTree(workspace.referenceFile(lab), workspace.learnerFile(lab));
 
 function change({ lab, from, to }: { readonly lab: Lab; readonly from: string; readonly to: string }): void {
   const text = readFileSync(workspace.referenceFile(lab), 'utf8');

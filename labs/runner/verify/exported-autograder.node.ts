@@ -3,11 +3,12 @@
  * proves that it is complete, and one lab also goes through its script.
  */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { unzipSync } from 'fflate';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { createGradescopeZip, ZIP_PROJECT_DIR } from '../commands/autograder.node.js';
 import { ensureDir, type Lab, projectWorkspace, readText, Workspace } from '../project.node.js';
 import { readWrongAnswers } from './known-answers.node.js';
@@ -29,7 +30,7 @@ export function unpackAutograder(labs: readonly Lab[], lab: Lab): Workspace & Di
   }
   const workspace = new Workspace(join(root, 'source', ZIP_PROJECT_DIR));
   symlinkSync(projectWorkspace.path('node_modules'), workspace.path('node_modules'), 'junction');
-  return Object.assign(workspace, { [Symbol.dispose]: () => rmSync(root, { recursive: true, force: true }) });
+  return Object.assign(workspace, { [Symbol.dispose]: () => removeTree(root) });
 }
 
 /** @param workspace unpacked from the zip for this lab */

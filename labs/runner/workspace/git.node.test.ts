@@ -1,9 +1,10 @@
 /** What git and the linter make of a learner's files. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 import { commandLine } from '../../../scripts/programs.node.js';
 import { ensureDir, loadLabs, projectWorkspace, Workspace } from '../project.node.js';
@@ -21,8 +22,7 @@ function write(name: string, text: string): void {
   writeFileSync(workspace.path(name), text);
 }
 
-for (const name of ['.gitignore', 'biome.json', 'scripts'])
-  cpSync(projectWorkspace.path(name), workspace.path(name), { recursive: true });
+for (const name of ['.gitignore', 'biome.json', 'scripts']) copyTree(projectWorkspace.path(name), workspace.path(name));
 git('init');
 
 test("git add -A stages the learner's file of every lab, but no backups, progress or secret seeds", () => {

@@ -1,6 +1,6 @@
 /** Conformance tests for the data files that a server starts from, run against Apache's server and ours. */
 import { Buffer } from 'node:buffer';
-import { copyFileSync, cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
@@ -10,6 +10,7 @@ import { EMPTY_DIGEST } from '#20-data-files/snapshot-format.js';
 import { readSnapshot } from '#20-data-files/snapshot-reader.js';
 import { SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { startServer } from '#commands/server/start-server.node.js';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { createNode, exists, statOf } from '#tests/clients/requests.js';
 import { createNode as createTxn, OPEN_ACL, sampleLog } from '#tests/fixtures/sample-log.js';
@@ -42,7 +43,7 @@ describeServers('at startup', (server) => {
     await createNode(writer, '/after');
 
     const dataDir = testDirectory();
-    cpSync(join(running.dataDir, 'version-2'), join(dataDir, 'version-2'), { recursive: true });
+    copyTree(join(running.dataDir, 'version-2'), join(dataDir, 'version-2'));
     await using copy = await startServer({ dataDir });
     using reader = await openSession(copy.port);
     for (const path of ['/before', '/after']) expect(await statOf(reader, path)).toEqual(await statOf(writer, path));

@@ -2,12 +2,13 @@
  * Tests that data directories are interchangeable with Apache ZooKeeper's: after a clean stop or a kill, the other
  * implementation loads the same state and continues writing.
  */
-import { cpSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { recover } from '#32-storage/recovery.js';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { openSession, type RawSession } from '#tests/clients/raw-session.node.js';
@@ -168,7 +169,7 @@ describeWithPeers([peers.apacheServer], 'a server that is killed under load', ()
       const completedRoots = await killUnderLoad(killed);
       expectDigestsToMatch(dataDir, harmless);
       const history = testDirectory();
-      cpSync(dataDir, history, { recursive: true });
+      copyTree(dataDir, history);
       const snapshots = dataFilesOf(history, parseSnapshotName).filter((path) => !path.endsWith('snapshot.0'));
       expect(snapshots.length).toBeGreaterThan(3);
       for (const path of snapshots) rmSync(path);

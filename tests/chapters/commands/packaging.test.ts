@@ -3,7 +3,6 @@
  * covers loading the library.
  */
 import {
-  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -18,6 +17,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { installPacked, type PackedPackage, runOrThrow } from '#tests/harness/packed-package.node.js';
 import { projectPath } from '#tests/harness/project-files.node.js';
 import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
@@ -106,7 +106,7 @@ test.each([
 ])('a copy of the executable runs every subcommand %s', async (_, name, packageJson) => {
   const root = mkdtempSync(join(scratch, 'Jürgen #1 '));
   const cwd = join(root, 'tools');
-  cpSync(join(packed.installed, 'dist/zoowalk.js'), join(cwd, name));
+  copyTree(join(packed.installed, 'dist/zoowalk.js'), join(cwd, name));
   if (packageJson !== null) {
     writeFileSync(join(root, 'package.json'), packageJson);
     // An unrelated project may have a directory with the name of our sources.
@@ -156,8 +156,8 @@ test('in a checkout, the executable runs the sources if they are newer or a lab 
   const bundle = join(checkout, 'dist/zoowalk.js');
   const source = join(checkout, 'chapters/commands/main.node.ts');
   mkdirSync(dirname(source), { recursive: true });
-  cpSync(join(packed.stage, 'package.json'), join(checkout, 'package.json'));
-  cpSync(join(packed.stage, 'dist/zoowalk.js'), bundle);
+  copyTree(join(packed.stage, 'package.json'), join(checkout, 'package.json'));
+  copyTree(join(packed.stage, 'dist/zoowalk.js'), bundle);
   symlinkSync(projectPath('node_modules'), join(checkout, 'node_modules'));
   writeFileSync(source, "export const main = async (args: string[]) => console.log('sources', ...args);\n");
   const firstWord = async (args: readonly string[], env = {}) => {

@@ -1,9 +1,10 @@
 /** Tests the data directory lock, and that a locked directory can still be copied. */
 
-import { cpSync, existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { diskPath } from '#tests/harness/platform.node.js';
 import { testDirectory } from '#tests/harness/temp-directories.node.js';
@@ -96,7 +97,7 @@ describe('a data directory', () => {
     for (const name of ['running', 'killed']) {
       const entries = readdirSync(dataDir, { withFileTypes: true, recursive: true });
       expect(entries.filter((entry) => !entry.isFile() && !entry.isDirectory())).toEqual([]);
-      cpSync(dataDir, diskPath(dir, name), { recursive: true });
+      copyTree(dataDir, diskPath(dir, name));
       await using copy = await start({ dataDir: diskPath(dir, name) });
       const reader = await connect(copy.connectString);
       expect(await reader.exists('/copied')).not.toBeNull();

@@ -1,11 +1,12 @@
 /** Tests `zoowalk purge` on a directory written by a real server, and compares it with Apache's tool. */
 
-import { cpSync, readdirSync, writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
+import { copyTree } from '#runtime/node/file-tree.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 import { runJava } from '#tests/peers/java.node.js';
@@ -33,7 +34,7 @@ const filesIn = (name: string): string[] =>
 const isData = (name: string): boolean => /^(log|snapshot)\./.test(name);
 
 function copyTo(name: string): string {
-  cpSync(written, join(dir, name), { recursive: true });
+  copyTree(written, join(dir, name));
   return name;
 }
 
