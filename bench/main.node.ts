@@ -1,4 +1,5 @@
 import { relative } from 'node:path';
+import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import { formatTable } from '#runtime/table.js';
 import { type Benchmark, type BenchPlan, benchmarks, type PartialResults } from './command/benchmarks.node.js';
 import {
@@ -7,7 +8,6 @@ import {
   needsEnsemble,
   type Options,
   pageOverrides,
-  rejectOptionsConsumedByNpm,
   selectedLoads,
   selectedNames,
 } from './command/options.node.js';
@@ -28,7 +28,7 @@ const command = createCommand()
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
   .action(run);
 
-rejectOptionsConsumedByNpm(command);
+rejectSwallowedFlags(command, 'bench');
 await command.parseAsync();
 
 async function run(args: string[], options: Options): Promise<void> {

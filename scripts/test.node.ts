@@ -3,6 +3,7 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
+import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import { formatTable } from '#runtime/table.js';
 import { missingPeersMessage, peersAreRequired } from '#tests/peers/peers.node.js';
 import { type PartResult, runPart } from './run-part.node.js';
@@ -41,6 +42,7 @@ const program = new Command('npm test --')
     if (options.exhaustive) process.env.ZOOWALK_EXHAUSTIVE = '1';
     process.exitCode = await runPlan(selectPlan({ ...options, filters, peersAreRequired: peersAreRequired() }));
   });
+rejectSwallowedFlags(program, 'test');
 await program.parseAsync();
 
 /** @throws {InvalidArgumentError} if a part does not exist */

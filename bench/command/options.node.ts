@@ -133,16 +133,6 @@ export function pageOverrides(command: Command): Overrides {
   return overrides;
 }
 
-/** In `npm run bench --save`, npm consumes `--save` and passes on only an environment variable. */
-export function rejectOptionsConsumedByNpm(command: Command): void {
-  if (process.env.npm_lifecycle_event !== 'bench') return;
-  for (const { long } of command.options) {
-    const variable = `npm_config_${long?.slice(2).replaceAll('-', '_')}`;
-    if (process.argv.includes(long ?? '') || process.env[variable] === undefined) continue;
-    command.error(`npm consumed ${long}; put options after two dashes: npm run bench -- ${long}`);
-  }
-}
-
 function addServerOptions(command: Command): void {
   command
     .optionsGroup('Servers:')

@@ -1,5 +1,6 @@
 /** The entry point of the `zoowalk` command, which dispatches to its subcommands. */
 import { Command, CommanderError } from 'commander';
+import { settings } from '#07-standalone-startup/config/server-settings.js';
 import { FULL_VERSION } from '#07-standalone-startup/config/version.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { filesCommand } from '#commands/files/files-command.node.js';
@@ -9,6 +10,7 @@ import { purgeCommand } from '#commands/server/purge-command.node.js';
 import { serverCommand } from '#commands/server/server-command.node.js';
 import { cliCommand } from '#commands/shell/cli-command.node.js';
 import { isolateLookups } from '#runtime/dns/system-resolver.node.js';
+import { rejectSwallowedFlags, rejoinProperties } from '#runtime/node/typed-commands.node.js';
 
 /**
  * @param args the arguments after `zoowalk`
@@ -22,6 +24,7 @@ export async function main(args: readonly string[], version: string): Promise<vo
     // By default, Commander would not wrap the narrow description column of `zoowalk files --help`.
     .configureHelp({ minWidthToWrap: 30 })
     .enablePositionalOptions()
+    .hook('preAction', (_, command) => checkScriptFlags(command))
     .exitOverride();
   const commands = [
     serverCommand(process.exit),
@@ -36,12 +39,21 @@ export async function main(args: readonly string[], version: string): Promise<vo
     for (const subcommand of command.commands) subcommand.copyInheritedSettings(program);
   }
   try {
-    await program.parseAsync(args, { from: 'user' });
+    await program.parseAsync(rejoinProperties(args), { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     // Commander has already printed the error or the requested help.
     process.exitCode = error.exitCode === 0 ? ExitCode.success : ExitCode.invalidInvocation;
   }
+}
+
+/** For `npm start`, `npm run ensemble` and `npm run cli`, but not for another project's scripts of these names. */
+function checkScriptFlags(command: Command): void {
+  if (process.env.npm_package_name !== 'zoowalk') return;
+  const name = command.name();
+  const keys = ['zookeeper', 'jute', 'java', ...settings().flatMap(([, { key }]) => key ?? [])];
+  const shellFlags = name === 'cli' ? ['-server', '-timeout', '-client-configuration', '--json'] : [];
+  rejectSwallowedFlags(command, name === 'server' ? 'start' : name, [...shellFlags, ...keys.map((key) => `-D${key}`)]);
 }
 
 /** Writes to a pipe are asynchronous once it is full, so exiting at once would truncate a long output. */

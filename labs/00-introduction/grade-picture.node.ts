@@ -7,6 +7,7 @@ import { EventEmitter, once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
+import { NPM_SUFFIX } from '#runtime/node/typed-commands.node.js';
 import { paint, printLine, startWorker } from './grade-workers.node.js';
 
 const SESSION_TIMEOUT_MS = 2000;
@@ -28,14 +29,14 @@ if (process.stdin.isTTY) {
   console.log(`
 Press Enter to kill the leader, or type q and Enter to quit. To see which worker
 is the leader, run this in another terminal:
-  npm run cli -- -server ${server.connectString} get /payout/leader`);
+  npm${NPM_SUFFIX} run cli -- -server ${server.connectString} get /payout/leader`);
 }
 console.log();
 for (const name of ['w1', 'w2', 'w3']) start(name);
 await (process.stdin.isTTY ? killOnEnter() : killOnce());
 for (const worker of workers.values()) worker.kill('SIGKILL');
 await client.close();
-console.log('\nYou have finished the first lab. To list the others, run: npm run lab\n');
+console.log(`\nYou have finished the first lab. To list the others, run: npm${NPM_SUFFIX} run lab\n`);
 
 function start(name: string): void {
   const worker = startWorker('grade-worker.node.ts', name, [server.connectString, String(SESSION_TIMEOUT_MS)], () => {

@@ -9,7 +9,7 @@
 
 import { CommanderError } from 'commander';
 import { exitOnBrokenPipe } from '#runtime/node/broken-pipe.node.js';
-import { explainSwallowedFlags } from './commands/npm-flags.js';
+import { explainSwallowedFlags } from './commands/npm-flags.node.js';
 import { COMMAND_FLAGS, createProgram, initialCwdLab, isLabName, normalizeArgs } from './commands/program.node.js';
 import { LabError, loadLabs, projectWorkspace } from './project.node.js';
 import { terminalTheme } from './report/terminal.node.js';

@@ -9,20 +9,11 @@
  *
  * A workspace is a directory with this layout: the project itself, or a temporary copy in which a file is graded.
  */
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { copyTree, removeTree } from '#runtime/node/file-tree.node.js';
 import type { LabManifest } from './manifest.js';
 
 export const projectRoot = resolve(fileURLToPath(new URL('../..', import.meta.url)));
@@ -30,6 +21,13 @@ export const projectRoot = resolve(fileURLToPath(new URL('../..', import.meta.ur
 /** An error for the user. The message says what is wrong and how to fix it, and no stack trace is printed. */
 export class LabError extends Error {
   override readonly name = 'LabError';
+}
+
+/** The grader gave up for a reason that says nothing about the file, which therefore gets no grade. */
+export class NotGradedError extends LabError {
+  constructor(reason: string) {
+    super(`The file was not graded: ${reason}. Try again.`);
+  }
 }
 
 export interface Lab {
@@ -111,7 +109,15 @@ async function loadLab(root: string, folder: string): Promise<Lab> {
 }
 
 /** Everything that a copy needs to run a lab. */
-const COPIED_PATHS = ['chapters', 'simulator', 'tests', 'labs', 'package.json', 'tsconfig.json'] as const;
+const COPIED_PATHS = [
+  'chapters',
+  'simulator',
+  'tests',
+  'labs',
+  'package.json',
+  'tsconfig.json',
+  'scripts/launch.cjs',
+] as const;
 const LINKED_PATHS = ['node_modules', '.peers'] as const;
 
 /** The directory in labs/ that stores the learner's progress. */
@@ -127,16 +133,13 @@ export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspa
   const source = new Workspace(from);
   const learnerFiles = new Set(labs.map((lab) => source.learnerFile(lab)));
   for (const name of COPIED_PATHS) {
-    cpSync(join(from, name), join(root, name), {
-      recursive: true,
-      filter: (path) => !learnerFiles.has(path) && basename(path) !== PROGRESS_DIR,
-    });
+    copyTree(join(from, name), join(root, name), (path) => !learnerFiles.has(path) && basename(path) !== PROGRESS_DIR);
   }
   for (const name of LINKED_PATHS) {
     if (existsSync(join(from, name))) symlinkSync(join(from, name), join(root, name), 'junction');
   }
   return Object.assign(new Workspace(root), {
-    [Symbol.dispose]: () => rmSync(root, { recursive: true, force: true }),
+    [Symbol.dispose]: () => removeTree(root),
   });
 }
 

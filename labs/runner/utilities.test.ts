@@ -6,7 +6,7 @@ import { median } from '#runtime/median.js';
 import { formatGrowth, logLogSlope } from './checks/bench-checks.js';
 import { formatCsvLine } from './classroom/csv.js';
 import { readSeeds } from './classroom/seeds.node.js';
-import { explainSwallowedFlags } from './commands/npm-flags.js';
+import { explainSwallowedFlags } from './commands/npm-flags.node.js';
 import { normalizeArgs } from './commands/program.node.js';
 import type { Lab } from './project.node.js';
 import { formatValue } from './report/format-value.js';
@@ -94,6 +94,8 @@ describe('flags that npm consumes', () => {
     [['11'], ['check'], '11 -- --check s1'],
     [[], ['json'], '-- --json'],
     [['class', 'all/of/them', '11', 'my/seeds'], ['lab', 'seeds'], '-- class all/of/them --lab 11 --seeds my/seeds'],
+    [['11', 's1 s2'], ['check'], '11 -- --check s1,s2'],
+    [['class', 'My Class', 'a\\seeds'], ['seeds'], '-- class "My Class" --seeds a\\seeds'],
     [['doctor'], ['json'], '-- doctor --json'],
     [['s4'], ['check'], 'NN -- --check s4'],
   ])('%j and %j: npm run lab %s', (args, flags, command) => {

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { removeTree } from '#runtime/node/file-tree.node.js';
 import { integerBetween } from '#runtime/node/option-parsers.node.js';
+import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import { DEFAULT_PORT, serveToReader } from './read.node.js';
 import {
   BUILD_STEPS,
@@ -44,6 +45,8 @@ addCommand('images', "redraw the preview image and the README's picture", async 
 );
 addCommand('install', "only install the site's packages", async () => {});
 
+rejectSwallowedFlags(program, 'site');
+rejectSwallowedFlags(buildCommand, 'site:build');
 try {
   await program.parseAsync();
 } catch (error) {

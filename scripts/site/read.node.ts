@@ -44,9 +44,7 @@ export async function serveToReader(options: ReadOptions): Promise<void> {
     },
     onFailure({ message }) {
       console.error(message);
-      console.error(
-        'Correct the error, and start npm run site again.\nAfter a git pull, npm ci may be all that it takes.',
-      );
+      console.error('Correct the error, and start npm run site again.');
       if (!isAnnounced) process.exit(1);
     },
   });

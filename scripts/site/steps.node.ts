@@ -55,17 +55,18 @@ export function runStep(
   );
 }
 
-/** Installs the site's packages on first use, and again when its lockfile changes. */
+/** Installs the site's packages on first use, and again when its lockfile or the system changes, as after a move to WSL. */
 export async function installPackages(): Promise<void> {
   const stamp = join(siteDirectory, 'node_modules', '.zoowalk-installed');
-  const lockfileHash = createHash('sha256')
+  const inputsHash = createHash('sha256')
+    .update(`${process.platform} ${process.arch}`)
     .update(readFileSync(join(siteDirectory, 'package-lock.json')))
     .digest('hex');
-  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === lockfileHash) return;
+  if (existsSync(stamp) && readFileSync(stamp, 'utf8') === inputsHash) return;
   console.log('Installing the packages of site/, which takes a minute or two.');
-  // None of the packages needs its install script.
-  await run('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund']);
-  writeFileSync(stamp, lockfileHash);
+  // None of the packages needs its install script. NODE_ENV=production would leave out the dev dependencies.
+  await run('npm', ['ci', '--include=dev', '--ignore-scripts', '--no-audit', '--no-fund']);
+  writeFileSync(stamp, inputsHash);
 }
 
 /**

@@ -28,7 +28,8 @@ export interface PackedPackage {
 export async function installPacked(scratch: string): Promise<PackedPackage> {
   const stage = join(scratch, 'stage');
   mkdirSync(stage);
-  for (const name of ['package.json', 'README.md', 'LICENSE', 'NOTICE']) copyTree(projectPath(name), join(stage, name));
+  for (const name of ['package.json', 'scripts/launch.cjs', 'README.md', 'LICENSE', 'NOTICE'])
+    copyTree(projectPath(name), join(stage, name));
   if (isBuildCurrent()) copyTree(projectPath('dist'), join(stage, 'dist'));
   else
     await runOrThrow(process.execPath, ['--import', tsx, 'scripts/build.node.ts', join(stage, 'dist')], projectPath());

@@ -42,6 +42,7 @@ import { formatAddress, isWildcard } from '#runtime/network-error.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { LOG_FORMATS, type LogFormat, RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { NPM_SUFFIX } from '#runtime/node/typed-commands.node.js';
 
 const DEFAULT_PORT = '2181';
 const DEFAULT_DATA_DIR = 'zoowalk-data';
@@ -242,7 +243,7 @@ function formatBanner(address: Address, configuration: Configuration): string {
   if (configuration.kind === 'standalone') {
     return (
       `Serving ZooKeeper clients on ${clientAddress}${suffix}.\n${data}` +
-      `Try:  npx zoowalk cli ${options}-server ${clientAddress}\nStop: Ctrl-C\n`
+      `Try:  npx${NPM_SUFFIX} zoowalk cli ${options}-server ${clientAddress}\nStop: Ctrl-C\n`
     );
   }
   const { myId, quorum } = configuration;

@@ -7,7 +7,6 @@ import { migrateCaseFile } from '../migration/learner-files.node.js';
 import { LabError, loadLabs, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
-import { requirePackages } from '../workspace/packages.node.js';
 import { type BugContext, caseFilePath, type LoadedCase, loadCase } from './case-state.node.js';
 import * as commands from './commands.node.js';
 
@@ -94,7 +93,6 @@ const program = new Command('npm run bug')
   .addHelpText('after', HELP)
   .exitOverride()
   .action(async (number: number | undefined, command: string | undefined, argument: string | undefined, { ascii }) => {
-    requirePackages(projectWorkspace);
     const context = { workspace: projectWorkspace, labs: await loadLabs(), theme: terminalTheme({ ascii }) };
     const loadedCase = number === undefined ? null : loadCase(context, number);
     const notice =

@@ -35,7 +35,7 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
 // --------------------------------------------------------------------------------------------- Gradescope
 
 const EXECUTABLE_MODE = 0o755;
-const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', ...RENAME_FILES];
+const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/launch.cjs', ...RENAME_FILES];
 const PROJECT_DIRS = ['chapters', 'simulator', 'tests', 'labs'];
 export const ZIP_PROJECT_DIR = 'zoowalk';
 
@@ -79,14 +79,14 @@ const NODE_MAJOR = 22;
 const setupScript = (): string => `#!/usr/bin/env bash
 # Gradescope runs this once, when the image is built.
 set -euo pipefail
-if ! node --eval 'process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)' 2> /dev/null; then
+cd "\${AUTOGRADER:-/autograder}/source/${ZIP_PROJECT_DIR}"
+if ! node scripts/launch.cjs 2> /dev/null; then
   apt-get update
   apt-get install -y npm
   npm install --global n
   n ${NODE_MAJOR}
   hash -r
 fi
-cd "\${AUTOGRADER:-/autograder}/source/${ZIP_PROJECT_DIR}"
 npm ci --ignore-scripts --no-audit --no-fund
 `;
 

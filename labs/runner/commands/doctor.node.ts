@@ -5,7 +5,6 @@ import { type Lab, projectWorkspace, readText } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
 import { displayPath, hasNewStarter } from '../workspace/learner-file.node.js';
-import { missingPackages } from '../workspace/packages.node.js';
 import { findZkCli } from './zk-cli.node.js';
 
 interface Finding {
@@ -15,12 +14,11 @@ interface Finding {
   readonly text: string;
 }
 
-const MIN_NODE_VERSION = [20, 19];
-
 export function doctor(labs: readonly Lab[], flags: { readonly json?: boolean; readonly ascii?: boolean }): void {
   const findings = [
-    checkNode(),
-    checkPackages(),
+    // scripts/launch.cjs has checked these two.
+    good('Node.js', process.versions.node),
+    good('packages', 'installed'),
     checkBundle(),
     ...labs.map(checkImportMap),
     ...labs.flatMap(checkLearnerFile),
@@ -50,26 +48,10 @@ const good = (what: string, text: string): Finding => ({ what, state: 'good', te
 const bad = (what: string, text: string): Finding => ({ what, state: 'bad', text });
 const note = (what: string, text: string): Finding => ({ what, state: 'note', text });
 
-function checkNode(): Finding {
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  const [minMajor = 0, minMinor = 0] = MIN_NODE_VERSION;
-  const isSupported = major > minMajor || (major === minMajor && minor >= minMinor);
-  return isSupported
-    ? good('Node.js', process.versions.node)
-    : bad('Node.js', `${process.versions.node} is too old: install ${MIN_NODE_VERSION.join('.')} or later`);
-}
-
-function checkPackages(): Finding {
-  const missing = missingPackages(projectWorkspace);
-  return missing.length === 0
-    ? good('packages', 'installed')
-    : bad('packages', `${missing.join(', ')} not installed: run npm ci`);
-}
-
 function checkBundle(): Finding {
   return existsSync(projectWorkspace.path('dist', 'zoowalk.js'))
-    ? good('dist/', 'built; `serve` needs it')
-    : bad('dist/', 'not built, but `serve` needs it: run npm run build');
+    ? good('dist/', 'built; `npm run cli` needs it')
+    : bad('dist/', 'not built, but `npm run cli` needs it: run npm run build');
 }
 
 /** Without this entry, the reference would run instead of the learner's file. */

@@ -2,11 +2,11 @@
 
 import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { propertyOption } from '#commands/server/property-option.node.js';
 import { numberBetween } from '#runtime/node/option-parsers.node.js';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { findLab, type Lab, LabError, namesOf, projectRoot, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
-import { requirePackages } from '../workspace/packages.node.js';
 import { autograder } from './autograder.node.js';
 import { debug } from './debug.node.js';
 import { doctor } from './doctor.node.js';
@@ -14,7 +14,6 @@ import { diff, reset, solution, update } from './file-commands.node.js';
 import { hint } from './hint.node.js';
 import { picture } from './picture.node.js';
 import { gradeStarted, run, watch } from './run.node.js';
-import { serve } from './serve.node.js';
 import type { WrongFlags } from './wrong.node.js';
 
 /** The flags that npm could consume. */
@@ -36,6 +35,7 @@ export const COMMAND_FLAGS = [
   'rounds',
   'seconds',
   'uncapped',
+  'port',
 ];
 
 const UNCAPPED = ['--uncapped', 'do not cap an unsafe answer at half of the points'] as const;
@@ -57,9 +57,10 @@ The command follows the lab number, and flags follow --:
 
 const SERVE_HELP = `
 By default, the server listens on port 2181 and stores its data in
-./zoowalk-data. To change that:
+./zoowalk-data. A lab about ensembles starts one, on the ports from 2181 and
+in ./zoowalk-lab-NN, unless zoo.cfg lists the members. To change the defaults:
 
-  npm run lab 11 serve -- -D clientPort=2182 -D dataDir=/tmp/zoo
+  npm run lab 11 serve -- -D clientPort=2182 -D dataDir=my-data
   npm run lab 11 serve -- zoo.cfg
 `;
 
@@ -96,7 +97,6 @@ export function createProgram(labs: readonly Lab[]): Command {
       minWidthToWrap: 30,
     })
     .hook('preAction', async (_, command) => {
-      if (command.name() !== 'doctor') requirePackages(projectWorkspace);
       for (const lab of labsToMigrate(command, labs)) {
         const notice = await migrateLearnerFile(projectWorkspace, lab);
         // On stderr, so that the output of --json stays JSON.
@@ -110,7 +110,6 @@ export function createProgram(labs: readonly Lab[]): Command {
   addCommand('list', 'list the labs and your progress')
     .option('--json', 'print JSON')
     .action(async (options) => {
-      // It needs a package that may be missing, which `requirePackages` must report first.
       const { list } = await import('./list.node.js');
       list(labs, options);
     });
@@ -182,13 +181,21 @@ export function createProgram(labs: readonly Lab[]): Command {
       const { wrong } = await import('./wrong.node.js');
       await wrong(lab, name, flags);
     });
-  addCommand('serve', 'run a real server with your file')
+  addCommand('serve', 'run a real server or an ensemble with your file')
     .argument('<lab>', 'the lab number', parseLab)
-    .argument('[zoo.cfg...]', 'arguments for `zoowalk server`')
+    .argument('[zoo.cfg]', 'a configuration file')
     .option('--with <labs>', 'also use your files from these labs', parseLabs)
-    .allowUnknownOption()
+    .addOption(propertyOption('set a configuration key (repeatable)'))
+    .option('--port <port>', 'the same as -D clientPort=PORT')
+    .option('--log-format <format>', 'text or json; the members of an ensemble log text')
+    .option('--list-keys', 'print every configuration key')
+    .option('--test', 'take commands from a test suite, as zoowalk server --test does')
     .addHelpText('after', SERVE_HELP)
-    .action(serve);
+    .action(async (lab, configFile, options) => {
+      // Imported lazily: it loads a bundler.
+      const { serve } = await import('./serve.node.js');
+      await serve(lab, configFile, options);
+    });
   addCommand('bench', "compare a real server that runs your file with the reference's")
     .argument('<lab>', 'the lab number', parseLab)
     .addOption(new Option('--vs <server>', 'also measure this server').choices(['apache']))

@@ -6,6 +6,7 @@ import { Command, Help, InvalidArgumentError, Option } from 'commander';
 import { exitOnBrokenPipe } from '#runtime/node/broken-pipe.node.js';
 import { parseCount, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
+import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import type { Violation } from '#simulator/checkers/zab-checker.js';
 import { COVERAGE_MARKS, countCoverageMarks } from '#simulator/cluster/ensemble/coverage-marks.js';
 import { type EnsembleDefect, findViolation } from '#simulator/cluster/ensemble/defect-injection.js';
@@ -87,6 +88,7 @@ const program = new Command('npm run sim --')
     else process.exitCode = await runAll(ensembleSearch(changes), { ...options, runs });
   });
 exitOnBrokenPipe();
+rejectSwallowedFlags(program, 'sim');
 await program.parseAsync();
 
 /** @throws {InvalidArgumentError} if no defect reproduces that issue */

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
+import { NPM_SUFFIX } from '#runtime/node/typed-commands.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { diskPath, exitStatusAfter, isWindows } from '#tests/harness/platform.node.js';
 import { AWKWARD_PREFIX, testDirectory } from '#tests/harness/temp-directories.node.js';
@@ -53,7 +54,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
   test('without a zoo.cfg, uses ./zoowalk-data, prints a banner and stops on SIGTERM', async () => {
     const { child, port, banner, exitCode } = await startZoowalk('-DclientPort=0', '-D', '4lw.commands.whitelist=ruok');
     expect(banner).toContain(`Data: ${diskPath(dir, 'zoowalk-data')}\n`);
-    expect(banner).toContain(`Try:  npx zoowalk cli -server localhost:${port}\n`);
+    expect(banner).toContain(`Try:  npx${NPM_SUFFIX} zoowalk cli -server localhost:${port}\n`);
     expect(banner.split('\n').filter((line) => line.length > 80 && !line.startsWith('Data:'))).toEqual([]);
     expect(await sendFourLetterWord(port, 'ruok')).toBe('imok');
     expect(readFileSync(join(dir, 'zoowalk-data/.gitignore'), 'utf8')).toBe('*\n');

@@ -51,6 +51,7 @@ test('ships only the bundles, their types, the README and the license files', ()
     'dist/zoowalk.js',
     'dist/zoowalk.js.map',
     'package.json',
+    'scripts/launch.cjs',
   ]);
   const types = packed.files.filter((path) => path.startsWith('dist/types/'));
   expect(types).toContain('dist/types/index.node.d.cts');
@@ -90,6 +91,11 @@ test('npm ci builds dist/ in a checkout', async () => {
   writeFileSync(join(checkout, 'package-lock.json'), JSON.stringify(lock));
   await runOrThrow('npm', ['ci', '--offline'], checkout);
   expect(existsSync(join(checkout, 'dist'))).toBe(true);
+});
+
+test("the package's own scripts need no other packages", async () => {
+  const { stdout } = await runOrThrow('npm', ['start', '--silent', '--', '--list-keys'], packed.installed);
+  expect(stdout).toContain('snapCount');
 });
 
 test('the executable runs by path from any directory', async () => {

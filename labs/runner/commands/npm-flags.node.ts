@@ -2,6 +2,7 @@
  * Detects flags that npm consumed. `npm run lab 11 --json` silently runs the lab without `--json`, because npm passes
  * on only the flags after `--`. It does export the others as environment variables.
  */
+import { POWERSHELL_ADVICE } from '#runtime/node/typed-commands.node.js';
 
 export interface LabHints {
   readonly isLab: (arg: string) => boolean;
@@ -17,15 +18,16 @@ const FLAG_VALUES: Readonly<Record<string, { readonly pattern: RegExp; readonly 
   with: { pattern: /^\d+(?:,\d+)*$/, example: '04,09' },
   without: { pattern: /^\d+(?:,\d+)*$/, example: '04,09' },
   lab: { pattern: /^\d+$/, example: '11' },
-  seeds: { pattern: /[./]/, example: 'FILE' },
+  seeds: { pattern: /[./\\]/, example: 'FILE' },
   vs: { pattern: /^apache$/, example: 'apache' },
   rounds: { pattern: /^\d+$/, example: '5' },
   seconds: { pattern: /^[\d.]+$/, example: '5' },
-  out: { pattern: /[./]/, example: 'DIR' },
+  out: { pattern: /[./\\]/, example: 'DIR' },
+  port: { pattern: /^\d+$/, example: '9230' },
 };
 
 /** Commands that precede the lab number or take none. */
-const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'finale', 'list', 'doctor', 'help']);
+const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'finale', 'list', 'all', 'doctor', 'help']);
 /** Flags that require a lab number. */
 const LAB_FLAGS = new Set(['check', 'seed', 'step', 'with', 'whole', 'all', 'spoil', 'vs', 'rounds', 'seconds']);
 
@@ -42,7 +44,7 @@ export function explainSwallowedFlags(
   if (environment.npm_lifecycle_event === undefined) return null;
   const swallowed = flags.filter((flag) => npmConfigValue(flag, environment) !== undefined);
   if (swallowed.length === 0) return null;
-  const positionals = args.filter((arg) => !arg.startsWith('-'));
+  const positionals = args.filter((arg) => !arg.startsWith('-')).map(asTyped);
   const [first] = positionals;
   const startsWithTarget = first !== undefined && (isLab(first) || GLOBAL_COMMANDS.has(first));
   // Remove the lab or command first, so that a lab number is not mistaken for a seed. `class` also takes a directory.
@@ -57,11 +59,17 @@ export function explainSwallowedFlags(
   const names = swallowed.map((flag) => `--${flag}`).join(' and ');
   return (
     `npm did not pass on ${names}. Put -- before the flags:\n\n    npm run lab ${command.join(' ')}\n` +
-    `${needsLab && lab === null ? `\nReplace ${PLACEHOLDER} with the lab number.\n` : ''}`
+    `${needsLab && lab === null ? `\nReplace ${PLACEHOLDER} with the lab number.\n` : ''}\n${POWERSHELL_ADVICE}`
   );
 }
 
 const PLACEHOLDER = 'NN';
+
+/** PowerShell passes the list `s1,s2` as `s1 s2`. Any other argument with a space needs quotes. */
+function asTyped(arg: string): string {
+  if (/^[a-z]?\d+( [a-z]?\d+)+$/.test(arg)) return arg.replaceAll(' ', ',');
+  return /[\s&()]/.test(arg) ? `"${arg}"` : arg;
+}
 
 const npmConfigValue = (flag: string, environment: NodeJS.ProcessEnv): string | undefined =>
   environment[`npm_config_${flag.replaceAll('-', '_')}`];

@@ -1,0 +1,127 @@
+/** Runs the launcher in a small project, with the version and platform of Node.js replaced. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { globSync } from 'tinyglobby';
+import ts from 'typescript';
+import { expect, test } from 'vitest';
+import { copyTree } from '#runtime/node/file-tree.node.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
+import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
+import { readText } from '../labs/runner/project.node.js';
+
+interface Setup {
+  readonly program?: string;
+  readonly args?: readonly string[];
+  readonly version?: string;
+  readonly platform?: string;
+  readonly env?: Readonly<Record<string, string>>;
+  /** Replaces those of `FILES`; null leaves one out. */
+  readonly files?: Readonly<Record<string, string | object | null>>;
+}
+
+const binary = (os: string): object => ({ version: '1', optional: true, os: [os], cpu: [process.arch] });
+const INSTALLED = { 'node_modules/tsx': { version: '1' }, 'node_modules/linux-gnu': binary('linux') };
+const LOCKED = {
+  '': {},
+  ...INSTALLED,
+  'node_modules/linux-musl': binary('linux'),
+  'node_modules/mac': binary('darwin'),
+};
+const ECHO = "console.log(process.argv.slice(2).join(' '));";
+const FILES = {
+  'package.json': { type: 'module', devDependencies: { tsx: '1' } },
+  'package-lock.json': { packages: LOCKED },
+  'node_modules/.package-lock.json': { packages: INSTALLED },
+  'node_modules/tsx/index.js': '',
+  'main.js': ECHO,
+  'dist/zoowalk.js': ECHO,
+};
+const NO_PACKAGES = { 'node_modules/.package-lock.json': null, 'node_modules/tsx/index.js': null };
+
+function launch(setup: Setup): Promise<RunResult> {
+  const { program = 'main.js', args = [], version = '22.12.0', platform = 'linux', files } = setup;
+  const cwd = join(testDirectory(), 'José [a] & b (1)');
+  const pretend = `Object.defineProperty(process.versions, 'node', { value: '${version}' });
+    Object.defineProperty(process, 'platform', { value: '${platform}' });`;
+  for (const [name, content] of Object.entries({ ...FILES, ...files, 'pretend.cjs': pretend })) {
+    if (content === null) continue;
+    mkdirSync(dirname(join(cwd, name)), { recursive: true });
+    writeFileSync(join(cwd, name), typeof content === 'string' ? content : JSON.stringify(content));
+  }
+  copyTree(projectPath('scripts/launch.cjs'), join(cwd, 'scripts/launch.cjs'));
+  const env = { npm_config_user_agent: 'npm/10.8.2', ...setup.env };
+  return runProgram(process.execPath, ['-r', './pretend.cjs', 'scripts/launch.cjs', program, ...args], { cwd, env });
+}
+
+test.each<[string, Setup]>([
+  ['Node.js 18.20.5 is too old', { version: '18.20.5' }],
+  ['Node.js 20.18.1 is too old', { version: '20.18.1' }],
+  ['Node.js 21.7.3 is too old', { version: '21.7.3' }],
+  ['Node.js 22.11.0 is too old', { version: '22.11.0' }],
+  ['not installed: run npm ci.', { files: NO_PACKAGES }],
+  ['not installed: run npm.cmd ci.', { files: NO_PACKAGES, platform: 'win32' }],
+  ['not installed: run npm ci --include=dev.', { files: NO_PACKAGES, env: { NODE_ENV: 'production' } }],
+  ['are not installed', { program: 'dist/zoowalk.js', files: { ...NO_PACKAGES, 'dist/zoowalk.js': null } }],
+  ['run npm run build.', { program: 'dist/zoowalk.js', files: { 'dist/zoowalk.js': null } }],
+  ['The package added is not', { files: { 'package.json': { devDependencies: { tsx: '1', added: '1' } } } }],
+  ['out of date', { files: { 'package-lock.json': { packages: { 'node_modules/tsx': { version: '2' } } } } }],
+  ['are out of date', { files: { 'package-lock.json': { packages: { 'node_modules/indirect': { version: '1' } } } } }],
+  ['for another system', { platform: 'darwin' }],
+])('it stops with one sentence: %s', async (sentence, setup) => {
+  const { exitCode, stdout, stderr } = await launch(setup);
+  expect([exitCode, stdout, stderr.trim().split('\n')]).toEqual([1, '', [expect.stringContaining(sentence)]]);
+});
+
+const PNPM = { npm_config_user_agent: 'pnpm/10.33.0 npm/?' };
+
+test.each<[string, string, Setup]>([
+  ['on Node.js 20.19', '', { version: '20.19.0' }],
+  ['in a pruned checkout', '', { program: 'dist/zoowalk.js', files: NO_PACKAGES }],
+  ['with the packages of pnpm', '', { files: { 'node_modules/.package-lock.json': null } }],
+  ["without pnpm's --", '11 --check -- x', { args: ['11', '--', '--check', '--', 'x'], env: PNPM }],
+  ['with a second -- after npm', 'set -- /a -1', { args: ['set', '--', '/a', '-1'] }],
+  ['without a pasted comment', '0', { args: ['0', '#', 'grade', 'it'] }],
+  ['with # as data', 'set /a # 3', { args: ['set', '/a', '#', '3'] }],
+  ['and leaves its commands alone', 'npm run lab', { args: ['npm run lab'] }],
+  ['and adapts its commands to Windows', 'npm.cmd run lab', { args: ['npm run lab'], platform: 'win32' }],
+  ["but never adapts a znode's data", 'npm ci', { program: 'dist/zoowalk.js', args: ['npm ci'], platform: 'win32' }],
+])('it starts the program %s', async (_, output, setup) => {
+  expect(await launch(setup)).toMatchObject({ exitCode: 0, stdout: `${output}\n`, stderr: '' });
+});
+
+test.each([
+  ['process.exitCode = 7;', 7],
+  ['await new Promise(() => {});', 13],
+])('the exit code of %s is that of plain Node.js', async (source, exitCode) => {
+  expect(await launch({ files: { 'main.js': source } })).toMatchObject({ exitCode });
+});
+
+test('Node.js 12 can parse it', () => {
+  const compile = (target: ts.ScriptTarget): string =>
+    ts.transpile(readText(projectPath('scripts/launch.cjs')), { target, module: ts.ModuleKind.Preserve });
+  expect(compile(ts.ScriptTarget.ES2019)).toBe(compile(ts.ScriptTarget.ESNext));
+});
+
+// The batch files in node_modules/.bin would also fail below a folder with an ampersand (npm/cmd-shim#45).
+test('every npm script starts with it', () => {
+  const { scripts } = JSON.parse(readText(projectPath('package.json'))) as { scripts: Record<string, string> };
+  const others = Object.keys(scripts).filter(
+    (name) => !/^(node scripts\/launch\.cjs|npm run) /.test(scripts[name] ?? ''),
+  );
+  expect(others).toEqual(['kazoo']);
+});
+
+test('no page has an npm command that only a POSIX shell accepts', () => {
+  const patterns = ['*.md', '{bench,chapters,labs,simulator,site,tests,traces}/**/*.{md,mdx,tsx}'];
+  const pages = globSync(patterns, { cwd: projectPath(), ignore: ['**/node_modules/**', 'site/build*/**'] });
+  const posixOnly = /\bnp[mx] [^`#\n<{]*(&&|\\$| '| ~\/)|[A-Z]=\S* +np[mx] /gm;
+  expect(
+    pages.flatMap(
+      (page) =>
+        readText(projectPath(page))
+          .match(posixOnly)
+          ?.map((text) => `${page}: ${text}`) ?? [],
+    ),
+  ).toEqual([]);
+});
