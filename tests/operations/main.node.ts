@@ -41,7 +41,7 @@ Steps:
 ${describeSteps()}
 
 Example:
-  npm run operations -- --steps 'start:1,2,3 large:60 keep-newest:1 restart:1'`;
+  npm run operations -- --steps "start:1,2,3 large:60 keep-newest:1 restart:1"`;
 
 const command = new Command('npm run operations --')
   .description(
@@ -95,7 +95,7 @@ async function run(options: Options): Promise<number> {
 /** @returns whether Apache's server is available. Only the short sequence can do without it */
 async function prepareApache({ short, alwaysOracle }: Options): Promise<boolean> {
   if (peers.apacheServer.isInstalled() && apacheHas('3.9.0')) {
-    await createClassArchive().catch(() => console.log('Java will start slowly, because it has no class archive.'));
+    await createClassArchive();
     return true;
   }
   const missing = `Apache ZooKeeper 3.9 is not installed; ${PEER_INSTALL_HINT}`;
@@ -111,7 +111,7 @@ async function judge(name: string, steps: readonly Step[], { server, alwaysOracl
   const needsOracle = alwaysOracle || (ours.failure !== null && !short);
   const verdict = verdictOf(ours, needsOracle ? await runAndReport(name, decisive, 'apache') : null);
   const build = server === undefined ? '' : ` --server '${server}'`;
-  if (ours.failure) console.log(`  Replay: npm run operations --${build} --steps '${formatSteps(decisive)}'`);
+  if (ours.failure) console.log(`  Replay: npm run operations --${build} --steps "${formatSteps(decisive)}"`);
   console.log(`  ${name}: ${verdict}\n`);
   return verdict;
 }

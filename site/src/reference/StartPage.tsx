@@ -48,9 +48,9 @@ export default function StartPage({ data }: { readonly data: ContentsData }): Re
               <li>
                 <h3>Learn</h3>
                 <p>
-                  <code>npm ci && npm run lab 0</code>
+                  <code>npm ci</code>, then <code>npm run lab 0</code>
                   <br />
-                  Run this in the project directory, with Node.js 20.19 or later.{' '}
+                  Run these in the project directory, with Node.js 20.19 or later.{' '}
                   <Link to="/labs/00-introduction">The first lab</Link> takes ten minutes and assumes no prior
                   knowledge, and you can also <Link to="/labs/00-introduction/editor">do it in your browser</Link>.
                   After a few labs, try to <Link to="/find-the-bug">find the bug</Link>.
