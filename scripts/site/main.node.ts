@@ -5,7 +5,7 @@ import { Command, Option } from 'commander';
 import { removeTree } from '#runtime/node/file-tree.node.js';
 import { integerBetween } from '#runtime/node/option-parsers.node.js';
 import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
-import { DEFAULT_PORT, serveToReader } from './read.node.js';
+import { chapterPage, DEFAULT_PORT, serveToReader } from './read.node.js';
 import {
   BUILD_STEPS,
   type BuildStep,
@@ -20,6 +20,7 @@ import { TEST_BASE_URL, testBuildDirectory } from './test-build.node.js';
 const program = new Command('npm run site --')
   .description('Serves the site. It is built at the first start, and again when the project has changed.')
   .enablePositionalOptions()
+  .argument('[chapter]', 'open this chapter, such as 17, with the answers to the labs hidden', chapterPage)
   .addOption(
     new Option('-p, --port <port>', `the port (default: ${DEFAULT_PORT}, or the next free one)`)
       .env('PORT')

@@ -1,6 +1,8 @@
 /** `npm run site`: serves the built site to a reader, and builds it first if the project has changed. */
+import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { InvalidArgumentError } from 'commander';
 import open from 'open';
 import { lockDirectory, type Unlock } from '#commands/server/directory-lock.node.js';
 import { baseUrl } from './address.node.js';
@@ -24,7 +26,16 @@ const FIRST_PAGE = '/one-evening/';
 
 const directory = join(siteDirectory, 'build-local');
 
-export async function serveToReader(options: ReadOptions): Promise<void> {
+/** @returns the path of a chapter, with the query that site/src/hide-answers.ts reads */
+export function chapterPage(number: string): string {
+  const folder = readdirSync(join(siteDirectory, '..', 'chapters')).find((name) =>
+    name.startsWith(`${number.padStart(2, '0')}-`),
+  );
+  if (folder === undefined) throw new InvalidArgumentError('Expected the number of a chapter, or a command.');
+  return `/chapters/${folder}/?hide-answers`;
+}
+
+export async function serveToReader(page: string | undefined, options: ReadOptions): Promise<void> {
   let isAnnounced = false;
   const build = new LocalBuild({
     directory,
@@ -39,7 +50,7 @@ export async function serveToReader(options: ReadOptions): Promise<void> {
       );
     },
     onBookReady() {
-      if (!isAnnounced) announce(server.url + FIRST_PAGE, options);
+      if (!isAnnounced) announce(server.url + (page ?? FIRST_PAGE), options);
       isAnnounced = true;
     },
     onFailure({ message }) {

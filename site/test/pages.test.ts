@@ -1,6 +1,7 @@
 /** Tests every kind of page for accessibility and layout, on wide and narrow screens and in light and dark mode. */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { chapterPage } from '../../scripts/site/read.node.js';
 import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
 import { isExhaustive } from '../../tests/harness/test-seed.node.js';
 import { readData } from '../generate/output.js';
@@ -297,6 +298,31 @@ describeSite('navigation', (site) => {
 
       await page.getByLabel('I am doing the labs: hide the answers').uncheck();
       await page.getByText('// You write this in lab').first().waitFor({ state: 'detached' });
+    });
+  });
+
+  test.each([
+    ['its page', '/labs/17-leader', 'chapter 17'],
+    ['its editor', '/labs/17-leader/editor', 'the chapter'],
+    ['npm run site 17', chapterPage('17'), null],
+  ])('a reader who comes from a lab through %s finds the answers hidden, and can show them', async (_, path, name) => {
+    await site.visit(path, {}, async (page) => {
+      const gap = page.locator('figure[data-lab-answer]').first().getByText('// You write this in lab');
+      if (name !== null) await page.getByRole('link', { name, exact: true }).first().click();
+      await gap.waitFor();
+      await page.getByLabel('I am doing the labs: hide the answers').uncheck();
+      await page.reload();
+      await pageReady(page);
+      expect(await gap.count()).toBe(0);
+    });
+  });
+
+  test('a lab that is reached without a page load hides the answers too', async () => {
+    await site.visit('/chapters/17-leader', {}, async (page) => {
+      await page.locator('article a[href$="/labs/17-leader/"]').first().click();
+      await page.getByRole('link', { name: 'Do this lab in your browser' }).waitFor();
+      await page.getByRole('link', { name: 'chapter 17', exact: true }).first().click();
+      await page.getByText('// You write this in lab').first().waitFor();
     });
   });
 

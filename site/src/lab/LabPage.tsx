@@ -4,6 +4,7 @@ import Link from '@docusaurus/Link';
 import Layout from '@theme/Layout';
 import { lazy, type ReactNode, Suspense } from 'react';
 import type { LabData } from '../../plugins/lab-editor';
+import { HideAnswersFromNowOn } from '../components/HideAnswers';
 import NextStep from '../routes/NextStep';
 import { labStep } from '../routes/steps';
 import styles from './lab.module.css';
@@ -20,6 +21,7 @@ export default function LabPage({ data }: { readonly data: LabData }): ReactNode
         {/* A search should find the lab's task instead. */}
         <meta name="robots" content="noindex" />
       </Head>
+      <HideAnswersFromNowOn key={folder} />
       <main className={styles.page}>
         <h1>{title}</h1>
         <p>

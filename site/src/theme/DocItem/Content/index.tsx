@@ -3,7 +3,7 @@
  * answers, and a lab gets the link to its editor.
  */
 import Link from '@docusaurus/Link';
-import HideAnswers from '@site/src/components/HideAnswers';
+import HideAnswers, { HideAnswersFromNowOn } from '@site/src/components/HideAnswers';
 import { useDerivedFrontMatter } from '@site/src/derived-front-matter';
 import RouteStatus from '@site/src/routes/RouteStatus';
 import { useProgress } from '@site/src/routes/use-progress';
@@ -30,6 +30,7 @@ export default function DocItemContent(props: Props): ReactNode {
       )}
       {editor && (
         <div className="chapter-header">
+          <HideAnswersFromNowOn key={editor} />
           <p className="eyebrow">Nothing to install</p>
           <Link className="button button--primary" to={editor}>
             Do this lab in your browser
