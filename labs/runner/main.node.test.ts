@@ -2,10 +2,10 @@
 import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
-import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { copyTree } from '#runtime/node/file-tree.node.js';
 import type { GradeResult } from './grading/result.js';
 import { readReleasedAnswers } from './migration/released-answers.node.js';
@@ -120,6 +120,37 @@ test('a correct answer gets full marks and unlocks the solution', async () => {
   const hint = (await run(['11', 'hint'])).out;
   expect(hint).toContain('All checks pass');
   expect(hint).not.toContain('--spoil');
+
+  await run(['11', 'reset']);
+  expect((await run(['11', 'hint'])).out).toContain('Gap 11.1');
+  expect((await run(['11', 'solution'])).code).toBe(0);
+});
+
+test('all grades the files of a new clone, and the list follows an edit', async () => {
+  const first = findLab(await loadLabs(), '0');
+  const listed = async (): Promise<string | undefined> => /.*\b00 .*/.exec((await run(['list', '--ascii'])).out)?.[0];
+  writeFileSync(workspace.learnerFile(first), readFileSync(workspace.referenceFile(first)));
+  writeFileSync(workspace.learnerFile(lab), `${answer}}`);
+  expect(await listed()).toContain('not graded yet');
+  const { code, out } = await run(['all', '--json']);
+  expect(code).toBe(1);
+  expect((JSON.parse(out) as { state: string }[]).filter(({ state }) => state !== 'not begun')).toMatchObject([
+    { number: '00', state: 'passed', outdated: null },
+    { number: '11', state: 'begun', outdated: null },
+  ]);
+  writeFileSync(workspace.learnerFile(first), '}');
+  expect(await listed()).toMatch(/^ +\? 00 .* changed since graded/);
+  expect((await run(['0', '--check', 'u1'])).code).toBe(1);
+  rmSync(workspace.learnerFile(first));
+});
+
+test('without solutions/, a command shows what is left, or says why it cannot', async () => {
+  renameSync(workspace.path('solutions'), workspace.path('removed'));
+  onTestFinished(() => renameSync(workspace.path('removed'), workspace.path('solutions')));
+  expect((await run(['0', 'solution', '--spoil'])).out).toMatch(
+    /the explanation is missing[\s\S]*\+\+\+ the reference/,
+  );
+  expect(unwrapped((await run(['0', 'wrong'])).err)).toContain('which this copy does not have');
 });
 
 test('--check shows the full trace of one check, and --seed replays a run', async () => {
@@ -187,10 +218,7 @@ describe('usage errors', () => {
 
 test('serve refuses a file that does not compile', async () => {
   writeFileSync(workspace.learnerFile(lab), `${answer}}}`);
-  mkdirSync(workspace.path('dist'));
-  writeFileSync(workspace.path('dist/zoowalk.js'), '');
   const { code, err } = await run(['11', 'serve']);
-  rmSync(workspace.path('dist'), { recursive: true });
   expect(err).toContain('Your file does not compile');
   expect(code).toBe(2);
 });

@@ -2,16 +2,17 @@
  * A learner's state for the bug cases. `labs/bugs/3/` holds the buggy file of case 3, and `labs/.progress/bugs/` holds
  * the progress. Git ignores both.
  */
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import type { Failure } from '../grading/result.js';
 import { ensureDir, findLab, type Lab, LabError, PROGRESS_DIR, readText, type Workspace } from '../project.node.js';
 import type { Theme } from '../report/theme.js';
-import { baseAnswer, readWrongAnswers, type WrongAnswer } from '../verify/known-answers.node.js';
+import { baseAnswer, requireWrongAnswers, type WrongAnswer } from '../verify/known-answers.node.js';
 import { displayPath } from '../workspace/learner-file.node.js';
 import type { BugCase } from './bug-case.js';
 import { CASES } from './cases.js';
-import { withoutLabTags, withoutUnusedImports } from './wrong-lines.js';
+import { withoutComments, withoutUnusedImports } from './wrong-lines.js';
 
 export interface BugContext {
   readonly workspace: Workspace;
@@ -60,10 +61,10 @@ export function loadCase({ workspace, labs }: Pick<BugContext, 'workspace' | 'la
   if (bug === undefined)
     throw new LabError(`There is no case ${number}. Choose 1 to ${CASES.length}. To list them: npm run bug`);
   const lab = findLab(labs, bug.lab);
-  const answer = readWrongAnswers(workspace, lab).find(({ name }) => name === bug.answer);
+  const answer = requireWrongAnswers(workspace, lab).find(({ name }) => name === bug.answer);
   if (answer === undefined) throw new LabError(`Case ${number}: solutions/${lab.folder}/wrong has no "${bug.answer}"`);
-  const reference = withoutLabTags(baseAnswer(workspace, lab));
-  return { number, bug, lab, answer, wrong: withoutUnusedImports(withoutLabTags(answer.text)), reference };
+  const reference = withoutComments(baseAnswer(workspace, lab));
+  return { number, bug, lab, answer, wrong: withoutUnusedImports(withoutComments(answer.text)), reference };
 }
 
 export const caseFilePath = ({ workspace }: Pick<BugContext, 'workspace'>, { number, lab }: LoadedCase): string =>
@@ -87,8 +88,8 @@ const EDITOR_CONFIG = `${JSON.stringify({ extends: '../tsconfig.json', include: 
 
 /** Discards the learner's edits and progress. */
 export function resetCase(context: Pick<BugContext, 'workspace'>, loadedCase: LoadedCase): void {
-  rmSync(caseFilePath(context, loadedCase), { force: true });
-  rmSync(caseProgressPath(context, loadedCase.number), { force: true });
+  removeTree(caseFilePath(context, loadedCase));
+  removeTree(caseProgressPath(context, loadedCase.number));
 }
 
 export function readCaseProgress(context: Pick<BugContext, 'workspace'>, number: number): CaseProgress {

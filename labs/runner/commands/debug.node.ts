@@ -1,6 +1,6 @@
 /**
- * `npm run lab 15 debug`: runs one check in a process of its own, without a watchdog, and waits for a debugger. A replay
- * under the watchdog comes first, because it tells at which tick each step happens.
+ * `npm run lab 15 debug`: runs one check in a process of its own, without limits, and waits for a debugger. A replay
+ * with limits comes first, because it tells at which tick each step happens.
  */
 
 import { formatPrint } from '../checks/step-log.js';
@@ -12,7 +12,7 @@ import { terminalTheme } from '../report/terminal.node.js';
 import { programFromSources } from '../sandbox/check-program.node.js';
 import type { DebugRequest } from '../sandbox/debug-child.node.js';
 import { formatReplay, type ReplayFlags, replay } from './replay.node.js';
-import { runNode } from './serve.node.js';
+import { runNode } from './run-node.node.js';
 
 export interface DebugFlags extends ReplayFlags {
   readonly step?: number;

@@ -7,7 +7,7 @@ import { type Lab, LabError, projectWorkspace, readText } from '../project.node.
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
 import * as file from '../workspace/learner-file.node.js';
-import { clearProgress, readProgress } from '../workspace/progress.node.js';
+import { readProgress, saveProgress } from '../workspace/progress.node.js';
 
 interface Flags {
   readonly ascii?: boolean;
@@ -26,8 +26,9 @@ export function diff(lab: Lab, flags: Flags): void {
 }
 
 export function reset(lab: Lab): void {
+  // The grade stays, because it applies again if the backup is restored.
+  saveProgress(projectWorkspace, lab, { gap: null, failedRun: undefined, hints: {} });
   const backup = file.reset(projectWorkspace, lab);
-  clearProgress(projectWorkspace, lab);
   const path = file.displayPath(projectWorkspace, projectWorkspace.learnerFile(lab));
   printWrapped(`Reset ${path} to the starter.${backup === null ? '' : ` Your previous version is in ${backup}.`}`);
 }
@@ -58,15 +59,16 @@ export async function solution(lab: Lab, flags: Flags & { readonly spoil?: boole
         `To see the solution anyway: npm run lab ${number} solution -- --spoil`,
     );
   }
-  const dir = projectWorkspace.solutionDir(lab);
-  const text = join(dir, 'README.md');
+  const text = join(projectWorkspace.solutionDir(lab), 'README.md');
   const theme = terminalTheme(flags);
   const { solvedStarter } = await import('../generate/solved-starter.node.js');
   const reference = withImportRule(solvedStarter(projectWorkspace, lab));
   const patch = formatDiff(readText(projectWorkspace.starterFile(lab)), 'the reference', reference, theme);
   // Loaded on demand, so that the runner still starts if the Markdown package is missing, and can say so.
   const { renderMarkdown } = await import('../report/markdown.js');
-  const explanation = existsSync(text) ? renderMarkdown(readText(text), theme).join('\n') : '';
+  const explanation = existsSync(text)
+    ? renderMarkdown(readText(text), theme).join('\n')
+    : `This copy has no solutions/${lab.folder}/, so the explanation is missing.`;
   print(`${explanation}\n\n${theme.bold('Diff from the starter to the reference solution')}\n\n${patch}`);
 }
 

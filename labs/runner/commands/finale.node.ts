@@ -17,8 +17,10 @@ import { type Lab, LabError, projectWorkspace, readText } from '../project.node.
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
 import { requireUtf8 } from '../workspace/learner-file.node.js';
-import { hasFailed, isCurrentFilePassing } from '../workspace/progress.node.js';
-import { runNode } from './serve.node.js';
+import { isCurrentFilePassing, readProgress } from '../workspace/progress.node.js';
+import { runNode } from './run-node.node.js';
+import { explainNoServer } from './serve.node.js';
+import { SERVE_PLANS } from './serve-plans.js';
 
 export interface FinaleFlags {
   readonly with?: readonly Lab[];
@@ -53,7 +55,10 @@ export async function finale(
     theme.bold(`Your ZooKeeper: you wrote ${selected.length} of its ${all.length} components`),
     `  ${theme.good(`${theme.symbols.passed} yours`)}   ${theme.dim(`${theme.symbols.open} reference`)}`,
     ...formatServerDiagram(components, theme),
-    ...notes.flatMap((note) => ['', ...wrap(note, theme.terminal.width, false)]),
+    ...[...notes, ...caveatsOf(selected, mode === 'serve')].flatMap((note) => [
+      '',
+      ...wrap(note, theme.terminal.width, false),
+    ]),
     '',
   ]);
   if (mode === 'serve') await serveEnsemble(selected, args);
@@ -71,24 +76,43 @@ function selectLabs(labs: readonly Lab[], flags: FinaleFlags): { selected: reado
   const missing = wanted.find((lab) => !written.includes(lab));
   if (missing !== undefined) {
     const number = Number(missing.number);
+    if (!(missing.number in SERVE_PLANS) && !labs.includes(missing)) throw new LabError(explainNoServer(missing));
     const reason = labs.includes(missing)
       ? `has unfilled gaps, so it cannot be included. To continue it: npm run lab ${number}`
-      : missing.manifest.isCapstone
-        ? `replaces the files of several other labs, so it has its own demo: npm run lab ${number} picture`
-        : 'covers a different protocol, so a ZooKeeper server does not use its file.';
+      : `replaces the files of several other labs, so it has its own ensemble: npm run lab ${number} serve`;
     throw new LabError(`Lab ${number} ${reason}`);
   }
   const allowed = written.filter((lab) => !flags.without?.includes(lab));
-  const selected = allowed.filter((lab) => wanted.includes(lab) || !hasFailed(projectWorkspace, lab));
+  const selected = allowed.filter((lab) => wanted.includes(lab) || !hasFailed(lab));
   const notes = allowed
     .filter((lab) => !selected.includes(lab))
     .map(({ number }) => Number(number))
     .map(
       (number) =>
-        `Lab ${number} has not passed yet (npm run lab ${number}), so the reference is used instead. To include your file anyway: npm run lab finale -- --with ${number}`,
+        `Lab ${number} did not pass its last grading (npm run lab ${number}), so the reference is used instead. To include your file anyway: npm run lab finale -- --with ${number}`,
     );
   return { selected, notes };
 }
+
+/** What the run does not show about the files that are built in. */
+export function caveatsOf(labs: readonly Lab[], isServeOnly: boolean): string[] {
+  const idle = labs.flatMap((lab) => {
+    const plan = SERVE_PLANS[lab.number];
+    const number = Number(lab.number);
+    if (plan === undefined) return isServeOnly ? explainNoServer(lab) : [];
+    if (!plan.hasObserver && plan.config === undefined) return [];
+    return `Three voters with the default settings run little or none of lab ${number}. To run it: npm run lab ${number} serve`;
+  });
+  const ungraded = labs
+    .filter((lab) => !isCurrentFilePassing(projectWorkspace, lab))
+    .map(({ number }) => Number(number));
+  const warning = `The current file has not passed: lab ${ungraded.join(', ')}. A lab's checks catch more bugs than the finale: npm run lab all`;
+  return ungraded.length === 0 ? idle : [...idle, warning];
+}
+
+/** An ungraded lab has not failed. */
+const hasFailed = (lab: Lab): boolean =>
+  (readProgress(projectWorkspace, lab).lastGrade?.state ?? 'passed') !== 'passed';
 
 async function serveEnsemble(labs: readonly Lab[], args: readonly string[]): Promise<void> {
   using server = await buildServer(projectWorkspace, labs);
@@ -142,14 +166,8 @@ function formatNextSteps(labs: readonly Lab[], theme: Theme): string[] {
   if (labs.length === 0) return ['This run used only reference code. Solve a lab to add your own:  npm run lab'];
   const installHint =
     'No third-party client is installed. To have kazoo, zkCli and Curator write too, install them: npm run setup:peers';
-  const unverified = labs
-    .filter((lab) => !isCurrentFilePassing(projectWorkspace, lab))
-    .map(({ number }) => Number(number));
-  const [first] = unverified;
-  const warning = `Current version not graded: lab ${unverified.join(', ')}. A lab's checks catch more bugs than the finale:  npm run lab ${first}`;
   return [
     ...(hasThirdPartyClients() ? [] : [...wrap(installHint, theme.terminal.width), '']),
-    ...(first === undefined ? [] : [...wrap(warning, theme.terminal.width), '']),
     `Open the diagram in a browser:  ${SVG_PATH}`,
     'Run these servers yourself:     npm run lab finale serve',
   ];

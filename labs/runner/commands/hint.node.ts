@@ -3,13 +3,13 @@
 import { type Lab, LabError, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
-import { readProgress, saveProgress } from '../workspace/progress.node.js';
+import { isCurrentFilePassing, readProgress, saveProgress } from '../workspace/progress.node.js';
 
 export function hint(lab: Lab, gapId: string | undefined, flags: { readonly ascii?: boolean }): void {
   const { gaps } = lab.manifest;
   const progress = readProgress(projectWorkspace, lab);
   const number = Number(lab.number);
-  if (gapId === undefined && progress.hasPassed && progress.gap === null) {
+  if (gapId === undefined && isCurrentFilePassing(projectWorkspace, lab)) {
     print(
       `All checks pass, so you need no more hints.
 

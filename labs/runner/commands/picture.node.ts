@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { unwrittenGaps } from '../grading/unwritten.js';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
 import { ensureLearnerFile } from '../workspace/learner-file.node.js';
+import { SERVE_PLANS } from './serve-plans.js';
 
 /** Allows for server startup and failure detection. */
 const TIMEOUT_MS = 120_000;
@@ -25,9 +26,8 @@ export const hasProblemDemo = (lab: Lab): boolean => existsSync(problemScript(la
 export async function picture(lab: Lab, flags: PictureFlags): Promise<void> {
   const number = Number(lab.number);
   if (!hasDemo(lab)) {
-    const instead = lab.manifest.isClientSide
-      ? ''
-      : ` To run a real server with your file: npm run lab ${number} serve`;
+    const instead =
+      lab.number in SERVE_PLANS ? ` To run a real server with your file: npm run lab ${number} serve` : '';
     throw new LabError(`Lab ${number} has no demo.${instead}`);
   }
   ensureLearnerFile(projectWorkspace, lab);

@@ -2,7 +2,6 @@
 import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ProgressLine } from '#runtime/node/progress-line.node.js';
-import { isInZooKeeper } from '../finale/server-diagram.js';
 import { type CheckResult, firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
 import { ensureDir, type Lab, projectWorkspace, readTextOrEmpty } from '../project.node.js';
 import {
@@ -19,6 +18,7 @@ import { Theme } from '../report/theme.js';
 import { displayPath } from '../workspace/learner-file.node.js';
 import { readProgress, replayFile } from '../workspace/progress.node.js';
 import { hasDemo } from './picture.node.js';
+import { SERVE_PLANS } from './serve-plans.js';
 
 export interface ReportFlags {
   readonly check?: readonly string[];
@@ -109,8 +109,9 @@ export function createReportContext(lab: Lab, result: Pick<GradeResult, 'checks'
     path: displayPath(projectWorkspace, path),
     source: readTextOrEmpty(path),
     isClientSide: manifest.isClientSide,
+    hasServer: number in SERVE_PLANS,
     hasDemo: hasDemo(lab),
-    hasBench: isInZooKeeper(number) || manifest.isCapstone === true || manifest.isClientSide === true,
+    hasBench: number in SERVE_PLANS || manifest.isClientSide === true,
     gapTitles: new Map(manifest.gaps.map(({ id, title }) => [id, title])),
     hints: {
       shown: gap === undefined ? 0 : (readProgress(projectWorkspace, lab).hints[gap] ?? 0),

@@ -1,8 +1,9 @@
 /** `npm run lab 11`: grades the learner's file, and says what to do next. `watch` does so on every save. */
 
+import { existsSync } from 'node:fs';
 import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { type GradeOptions, grade } from '../grading/grade.node.js';
-import { firstFailure, type GradeResult, publicSeedOf, suspectedGap } from '../grading/result.js';
+import { type GradeResult, hasFailure } from '../grading/result.js';
 import { unwrittenGaps } from '../grading/unwritten.js';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { type Lab, LabError, projectWorkspace, readTextOrEmpty } from '../project.node.js';
@@ -10,7 +11,7 @@ import { terminalTheme } from '../report/terminal.node.js';
 import type { Theme } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import { displayPath, ensureLearnerFile, hasNewStarter, requireUtf8 } from '../workspace/learner-file.node.js';
-import { fingerprintOf, readProgress, saveProgress } from '../workspace/progress.node.js';
+import { recordResult, versionsOf } from '../workspace/progress.node.js';
 import { hasDemo, hasProblemDemo, runDemo, runProblemDemo } from './picture.node.js';
 import { type ReportFlags, ReportPrinter } from './report-printer.node.js';
 
@@ -37,8 +38,24 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
     process.stdout.write(`\n${formatFooter(lab, isNew, terminalTheme(flags))}`);
     if (result.state === 'passed' && hasDemo(lab)) await runDemo(lab, flags);
   }
-  process.exitCode =
-    result.state === 'passed' || (result.state === 'partial run' && firstFailure(result) === null) ? 0 : 1;
+  process.exitCode = result.state === 'passed' || (result.state === 'partial run' && !hasFailure(result)) ? 0 : 1;
+}
+
+/** Grades every file that the learner has, without the reports. @returns whether all have passed */
+export async function gradeStarted(labs: readonly Lab[]): Promise<boolean> {
+  const started = labs.filter((lab) => existsSync(projectWorkspace.learnerFile(lab)));
+  let passedCount = 0;
+  for (const [index, lab] of started.entries()) {
+    console.error(`Grading lab ${Number(lab.number)} (${index + 1} of ${started.length})`);
+    try {
+      ensureLearnerFile(projectWorkspace, lab);
+      if ((await gradeOnce(lab, { json: true })).state === 'passed') passedCount++;
+    } catch (error) {
+      if (!(error instanceof LabError)) throw error;
+      console.error(error.message);
+    }
+  }
+  return passedCount === started.length;
 }
 
 /** @throws {LabError} if the other lab has unfilled gaps, whose failures would be blamed on this lab */
@@ -136,35 +153,22 @@ async function gradeOnce(
   };
   progress.show('starting');
   try {
+    const versions = versionsOf(projectWorkspace, lab);
     const result = await grade(projectWorkspace, lab, options);
     printer?.printFinal(result);
-    recordProgress(lab, result);
+    // With other labs' files, a failure may be theirs.
+    recordResult(projectWorkspace, lab, result, flags.with && result.state !== 'passed' ? null : versions);
     return result;
   } finally {
     progress.clear();
   }
 }
 
-function recordProgress(lab: Lab, result: GradeResult): void {
-  const previous = readProgress(projectWorkspace, lab);
-  const isFullRun = result.state !== 'partial run';
-  const gap = suspectedGap(result)?.gap ?? null;
-  const failed = firstFailure(result);
-  saveProgress(projectWorkspace, lab, {
-    ...(failed && { failedRun: { check: failed.id, seed: publicSeedOf(failed) } }),
-    points: isFullRun ? Math.max(previous.points, result.points) : previous.points,
-    hasPassed: previous.hasPassed || result.state === 'passed',
-    ...(result.state === 'passed' ? { passedFile: fingerprintOf(projectWorkspace, lab) } : {}),
-    // A passing partial run does not prove that the previous failure is fixed.
-    gap: isFullRun ? gap : (gap ?? previous.gap),
-  });
-}
-
 function formatFooter(lab: Lab, isNew: boolean, theme: Theme): string {
   const number = Number(lab.number);
   if (isNew)
     return theme.dim(
-      `Created ${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))}.\nInstructions: labs/${lab.folder}/README.md\n`,
+      `Created ${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))}.\nInstructions: labs/${lab.folder}/README.md\nChapter, with the answers hidden: npm run site ${number}\n`,
     );
   if (hasNewStarter(projectWorkspace, lab))
     return theme.warn(`The starter has been updated. Merge the changes: npm run lab ${number} update\n`);

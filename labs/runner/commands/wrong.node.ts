@@ -5,7 +5,7 @@ import { copyWorkspace, type Lab, LabError, loadLabs, projectWorkspace } from '.
 import { formatReport } from '../report/report.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
-import { readWrongAnswers, type WrongAnswer } from '../verify/known-answers.node.js';
+import { requireWrongAnswers, type WrongAnswer } from '../verify/known-answers.node.js';
 import { readProgress } from '../workspace/progress.node.js';
 import { createReportContext } from './report-printer.node.js';
 
@@ -16,7 +16,7 @@ export interface WrongFlags {
 }
 
 export async function wrong(lab: Lab, name: string | undefined, flags: WrongFlags): Promise<void> {
-  const answers = readWrongAnswers(projectWorkspace, lab);
+  const answers = requireWrongAnswers(projectWorkspace, lab);
   const theme = terminalTheme(flags);
   const number = Number(lab.number);
   const isUnlocked = flags.spoil === true || readProgress(projectWorkspace, lab).hasPassed;

@@ -126,6 +126,8 @@ export interface BlockingError {
 export const firstFailure = (result: Pick<GradeResult, 'checks'>): CheckResult | null =>
   result.checks.find(({ failure }) => failure !== null) ?? null;
 
+export const hasFailure = (result: GradeResult): boolean => result.obstacle !== null || firstFailure(result) !== null;
+
 /** The seed with which a check can be replayed; null if it has none, or it is a teacher's or a budget's. */
 export const publicSeedOf = ({ layer, isSecretSeed, failure, trace }: CheckResult): number | null =>
   isSecretSeed || layer === 'budget' ? null : ((failure ?? trace)?.seed ?? null);

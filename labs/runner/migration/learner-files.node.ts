@@ -1,9 +1,10 @@
 /** Migrates the files in a learner's checkout, together with what the runner remembers about them. */
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { detectEncoding, type Lab, readText, type Workspace } from '../project.node.js';
 import { createBackup, displayPath } from '../workspace/learner-file.node.js';
-import { keepPassing, mergeBaseFile, saveMergeBase } from '../workspace/progress.node.js';
+import { keepGrade, mergeBaseFile, saveMergeBase } from '../workspace/progress.node.js';
 import { migrateSource } from './migrate-source.node.js';
 import { fileNamesOf } from './releases.node.js';
 
@@ -21,9 +22,9 @@ export async function migrateLearnerFile(workspace: Workspace, lab: Lab): Promis
   const newBase = starter ?? (base === null ? null : await migrateSource(lab, base));
 
   const notice = backUpAndMove(workspace, migration);
-  keepPassing(workspace, lab, () => writeFileSync(migration.to, starter ?? migration.contents));
+  keepGrade(workspace, lab, () => writeFileSync(migration.to, starter ?? migration.contents));
   if (newBase !== null) saveMergeBase(workspace, lab, newBase);
-  if (baseFile !== undefined && baseFile !== mergeBaseFile(workspace, lab)) rmSync(baseFile);
+  if (baseFile !== undefined && baseFile !== mergeBaseFile(workspace, lab)) removeTree(baseFile);
   return notice;
 }
 

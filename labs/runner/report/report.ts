@@ -33,6 +33,8 @@ export interface ReportContext {
   readonly source: string;
   /** Whether the file belongs to the client, so that no server runs it. */
   readonly isClientSide?: boolean | undefined;
+  /** False if no server runs the file. */
+  readonly hasServer?: boolean;
   /** Whether the lab has a demo with real servers. */
   readonly hasDemo?: boolean;
   /** Whether real processes can run the file, so that it can be benchmarked. */
@@ -197,9 +199,15 @@ function formatViolations(result: GradeResult, theme: Theme): string[] {
   return ['', ...formatLabeled('Unsafe', [...describeViolations(result), ...(isCapShown ? [cap] : [])], theme)];
 }
 
-const nextStepsAfterPass = ({ number, isClientSide, hasDemo, hasBench }: ReportContext): string[] => [
+const nextStepsAfterPass = ({
+  number,
+  isClientSide,
+  hasServer = !isClientSide,
+  hasDemo,
+  hasBench,
+}: ReportContext): string[] => [
   `npm run lab ${number} solution   read the explained solution`,
-  ...(isClientSide ? [] : [`npm run lab ${number} serve      run a real server with your file`]),
+  ...(hasServer ? [`npm run lab ${number} serve      run a real server with your file`] : []),
   ...(hasBench ? [`npm run lab ${number} bench      compare its speed with the reference's`] : []),
   ...(isClientSide && hasDemo ? [`npm run lab ${number} picture    run your client with a real server`] : []),
   `npm run lab ${'finale'.padEnd(number.length + ' solution'.length)}   run an ensemble with all your files`,

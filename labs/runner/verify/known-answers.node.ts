@@ -71,6 +71,15 @@ export function readWrongAnswers(workspace: Workspace, lab: Lab): WrongAnswer[] 
   });
 }
 
+/** @throws {LabError} if a teacher has removed them */
+export function requireWrongAnswers(workspace: Workspace, lab: Lab): WrongAnswer[] {
+  const answers = readWrongAnswers(workspace, lab);
+  if (answers.length > 0) return answers;
+  throw new LabError(
+    `This command needs the wrong answers in solutions/${lab.folder}/, which this copy does not have.`,
+  );
+}
+
 function readAnswers(workspace: Workspace, lab: Lab, kind: 'right' | 'wrong'): Answer[] {
   const dir = join(workspace.solutionDir(lab), kind);
   if (!existsSync(dir)) return [];

@@ -1,35 +1,63 @@
 /**
- * The learner's progress in labs/.progress, which git ignores: the best score, the hints shown, and the original
+ * The learner's progress in labs/.progress, which git ignores: the last grade, the hints shown, and the original
  * starter, which `update` needs as its merge base.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { withSafetyCap } from '../grading/cap.js';
+import { firstFailure, type GradeResult, hasFailure, publicSeedOf, suspectedGap } from '../grading/result.js';
 import { ensureDir, type Lab, PROGRESS_DIR, readText, type Workspace } from '../project.node.js';
 
 export interface Progress {
   /** The best result so far. */
   readonly points: number;
-  /** Whether any run has passed all checks. */
+  /** Whether any run has passed all checks, which unlocks the solution for good. */
   readonly hasPassed: boolean;
-  /** The fingerprint of the last file that passed. */
+  /** Written by earlier releases instead of `lastGrade`: the fingerprint of the last file that passed. */
   readonly passedFile?: string;
+  /** Null if there is none. Earlier releases did not store it. */
+  readonly lastGrade?: Grade | null;
   /** The gap that failed first in the last run, which `hint` defaults to. */
   readonly gap: string | null;
   /** The check that failed last, which `debug` and `view` default to. */
-  readonly failedRun?: { readonly check: string; readonly seed: number | null };
+  readonly failedRun?: { readonly check: string; readonly seed: number | null } | undefined;
   /** How many hints were shown, by gap. */
   readonly hints: Readonly<Record<string, number>>;
 }
 
+/** The fingerprints of a learner's file and of its checks. An unknown one is empty. */
+export interface Versions {
+  readonly file: string;
+  readonly checks: string;
+}
+
+export interface Grade extends Versions {
+  readonly state: 'passed' | 'failed' | 'unsafe';
+  /** Null if only some checks ran. */
+  readonly points: number | null;
+}
+
 const INITIAL_PROGRESS: Progress = { points: 0, hasPassed: false, gap: null, hints: {} };
 
-export function readProgress(workspace: Workspace, lab: Pick<Lab, 'folder'>): Progress {
+export function readProgress(workspace: Workspace, lab: Lab): Progress {
   try {
-    return { ...INITIAL_PROGRESS, ...(JSON.parse(readText(progressFile(workspace, lab))) as Partial<Progress>) };
+    const stored = JSON.parse(readText(progressFile(workspace, lab))) as Partial<Progress>;
+    const progress = { ...INITIAL_PROGRESS, ...stored };
+    return 'lastGrade' in stored ? progress : { ...progress, lastGrade: releasedGrade(workspace, lab, progress) };
   } catch {
     return INITIAL_PROGRESS;
   }
+}
+
+/** Earlier releases stored only the best result, and a fingerprint at most for a pass. */
+function releasedGrade(workspace: Workspace, lab: Lab, { points, hasPassed, passedFile, gap }: Progress): Grade | null {
+  if (passedFile !== undefined) return { state: 'passed', points, file: passedFile, checks: '' };
+  if (points === 0 && gap === null) return null;
+  const isPassing = hasPassed && gap === null;
+  const isEdited = modifiedMs(workspace.learnerFile(lab)) > modifiedMs(progressFile(workspace, lab));
+  const file = isEdited ? '' : fingerprintOf(workspace, lab);
+  return { state: isPassing ? 'passed' : 'failed', points: isPassing || !hasPassed ? points : null, file, checks: '' };
 }
 
 export function saveProgress(workspace: Workspace, lab: Lab, change: Partial<Progress>): void {
@@ -38,42 +66,85 @@ export function saveProgress(workspace: Workspace, lab: Lab, change: Partial<Pro
   writeFileSync(path, `${JSON.stringify({ ...readProgress(workspace, lab), ...change }, null, 2)}\n`);
 }
 
-/** Runs an edit that does not change the behavior of the learner's file, so a file that has passed still counts as passed. */
-export function keepPassing(workspace: Workspace, lab: Lab, edit: () => void): void {
-  const wasPassing = isCurrentFilePassing(workspace, lab);
+/**
+ * @param versions taken before the grading, because the learner may save the file during it; null if the result is not
+ * that of the lab's file alone
+ */
+export function recordResult(workspace: Workspace, lab: Lab, result: GradeResult, versions: Versions | null): void {
+  const { lastGrade = null, ...previous } = readProgress(workspace, lab);
+  const isFullRun = result.state !== 'partial run';
+  const gap = suspectedGap(result)?.gap ?? null;
+  const failed = firstFailure(result);
+  saveProgress(workspace, lab, {
+    ...(failed && { failedRun: { check: failed.id, seed: publicSeedOf(failed) } }),
+    lastGrade: (versions && gradeAfter(lastGrade, result, versions)) ?? lastGrade,
+    points: isFullRun ? Math.max(previous.points, result.points) : previous.points,
+    hasPassed: previous.hasPassed || result.state === 'passed',
+    // A passing partial run does not prove that the previous failure is fixed.
+    gap: isFullRun ? gap : (gap ?? previous.gap),
+  });
+}
+
+/** @returns null if the result adds nothing to the previous grade */
+function gradeAfter(previous: Grade | null, result: GradeResult, versions: Versions): Grade | null {
+  const state = result.state === 'passed' ? 'passed' : result.violated ? 'unsafe' : 'failed';
+  if (result.state !== 'partial run') {
+    return { ...versions, state, points: withSafetyCap(result, false).points };
+  }
+  const isSame = previous?.file === versions.file && previous.checks === versions.checks;
+  const isKnown = isSame && (previous.state === state || previous.state === 'unsafe');
+  return hasFailure(result) && !isKnown ? { ...versions, state, points: null } : null;
+}
+
+/** Runs an edit that does not change the behavior of the learner's file, so its grade still applies. */
+export function keepGrade(workspace: Workspace, lab: Lab, edit: () => void): void {
+  const grade = gradeOfFile(workspace, lab);
   edit();
-  if (!wasPassing) return;
+  if (grade === null) return;
   const path = progressFile(workspace, lab);
   const { atime, mtime } = statSync(path);
-  saveProgress(workspace, lab, { passedFile: fingerprintOf(workspace, lab) });
+  saveProgress(workspace, lab, { lastGrade: { ...grade, file: fingerprintOf(workspace, lab) } });
   // `lastLab` goes by the modification time.
   utimesSync(path, atime, mtime);
 }
 
-export function clearProgress(workspace: Workspace, lab: Lab): void {
-  rmSync(progressFile(workspace, lab), { force: true });
+/** The last grade, unless the learner's file has changed since. */
+export function gradeOfFile(workspace: Workspace, lab: Lab): Grade | null {
+  const { lastGrade } = readProgress(workspace, lab);
+  return lastGrade?.file && lastGrade.file === fingerprintOf(workspace, lab) ? lastGrade : null;
 }
-
-/** Whether the lab was graded but has never passed. An ungraded lab has not failed. */
-export const hasFailed = (workspace: Workspace, lab: Lab): boolean =>
-  existsSync(progressFile(workspace, lab)) && !readProgress(workspace, lab).hasPassed;
 
 /** Whether the current contents of the file have passed all checks. */
 export const isCurrentFilePassing = (workspace: Workspace, lab: Lab): boolean =>
-  readProgress(workspace, lab).passedFile === fingerprintOf(workspace, lab);
+  gradeOfFile(workspace, lab)?.state === 'passed';
+
+export function versionsOf(workspace: Workspace, lab: Lab): Versions {
+  const sources = (dir: string, pattern: RegExp): string[] =>
+    readdirSync(dir)
+      .filter((name) => pattern.test(name))
+      .sort()
+      .map((name) => readText(join(dir, name)));
+  const checks = [
+    ...sources(workspace.labFile(lab, '.'), /^grade(?!-picture|-problem).*\.ts$/),
+    ...sources(workspace.path('labs', 'runner', 'checks'), /(?<!\.test)\.ts$/),
+  ];
+  return { file: fingerprintOf(workspace, lab), checks: hashOf(checks.join()) };
+}
 
 /** Stored in progress files, so it must not change: line endings and a byte order mark are part of it. */
-export const fingerprintOf = (workspace: Workspace, lab: Lab): string =>
-  createHash('sha256')
-    .update(readFileSync(workspace.learnerFile(lab), 'utf8'))
-    .digest('hex');
+function fingerprintOf(workspace: Workspace, lab: Lab): string {
+  const path = workspace.learnerFile(lab);
+  return existsSync(path) ? hashOf(readFileSync(path, 'utf8')) : '';
+}
+
+const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex');
+
+/** Zero if there is no such file. */
+const modifiedMs = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 /** The lab that the learner ran last; null before the first one. */
 export function lastLab(workspace: Workspace, labs: readonly Lab[]): Lab | null {
-  const lastRunMs = (lab: Lab): number => {
-    const path = progressFile(workspace, lab);
-    return existsSync(path) ? statSync(path).mtimeMs : 0;
-  };
+  const lastRunMs = (lab: Lab): number => modifiedMs(progressFile(workspace, lab));
   const [last] = [...labs].sort((a, b) => lastRunMs(b) - lastRunMs(a));
   return last !== undefined && lastRunMs(last) > 0 ? last : null;
 }

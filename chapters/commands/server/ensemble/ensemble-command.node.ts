@@ -1,7 +1,7 @@
 /** `zoowalk ensemble [count]`: runs a local ensemble that can be watched, killed and partitioned interactively. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
@@ -16,6 +16,7 @@ import { formatTestModeHelp, runTestMode, TEST_OPTION_HELP } from '#commands/ser
 import { integerBetween } from '#runtime/node/option-parsers.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
+import { NPM_SUFFIX } from '#runtime/node/typed-commands.node.js';
 
 const DEFAULT_PORT = 2181;
 const DEFAULT_DATA_DIR = 'zoowalk-ensemble';
@@ -33,6 +34,7 @@ MEMBER is a server ID, leader, follower or all. [MEMBER] defaults to all.`;
 interface EnsembleOptions {
   readonly port: number;
   readonly data: string;
+  readonly observers?: readonly number[];
   readonly D?: Properties;
   readonly test?: true;
 }
@@ -53,6 +55,11 @@ export function ensembleCommand(exit: (code: number) => void): Command {
       DEFAULT_PORT,
     )
     .option('-d, --data <directory>', "directory for the servers' data", DEFAULT_DATA_DIR)
+    .addOption(
+      new Option('--observers <ids>', 'servers that do not vote, such as 4,5')
+        .argParser((text) => text.split(',').map((id) => integerBetween(1, 9)(id)))
+        .conflicts('test'),
+    )
     .addOption(propertyOption('set a configuration key on all servers (repeatable)'))
     .option('--test', TEST_OPTION_HELP)
     .addHelpText('after', formatTestModeHelp(TEST_COMMANDS_HELP))
@@ -63,7 +70,7 @@ export function ensembleCommand(exit: (code: number) => void): Command {
 }
 
 /** @returns the exit code */
-async function runEnsemble(count: number, { port, data, D: config = {} }: EnsembleOptions): Promise<number> {
+async function runEnsemble(count: number, { port, data, observers, D: config = {} }: EnsembleOptions): Promise<number> {
   const dir = absolutePath(data);
   const log = new RealLog();
   const stopRequests = [waitForShutdownSignal(log), waitForNpmExit(log)];
@@ -72,7 +79,7 @@ async function runEnsemble(count: number, { port, data, D: config = {} }: Ensemb
   const ports = await allocatePorts(count, port, true);
   let ensemble: LocalEnsemble;
   try {
-    ensemble = new LocalEnsemble(createEnsembleLayout(dir, ports, config));
+    ensemble = new LocalEnsemble(createEnsembleLayout(dir, ports, config, observers));
     // The directory is created in the working directory, which may be a git repository.
     if (isNew) writeFileSync(join(dir, '.gitignore'), '*\n');
   } catch (error) {
@@ -83,7 +90,9 @@ async function runEnsemble(count: number, { port, data, D: config = {} }: Ensemb
     await ensemble.start();
     const servers = ports.map(({ client }) => `${HOST}:${client}`).join(',');
     const adminUrl = `http://${HOST}:${config['admin.serverPort'] ?? ports[0]?.admin}/`;
-    process.stdout.write(`Data: ${dir}\nPage: ${adminUrl}\nTry:  npx zoowalk cli -server ${servers}\n`);
+    process.stdout.write(
+      `Data: ${dir}\nLogs: ${join(dir, 'N', 'server.log')}\nPage: ${adminUrl}\nTry:  npx${NPM_SUFFIX} zoowalk cli -server ${servers}\n`,
+    );
     const userQuit = runEnsembleConsole(ensemble).then(() => log.info('shutting down: the user quit'));
     await Promise.race([...stopRequests, userQuit]);
     return ExitCode.success;

@@ -65,7 +65,10 @@ export function createEnsembleLayout(
   dir: string,
   ports: readonly MemberPorts[],
   config: Readonly<Record<string, string>>,
+  observerIds: readonly number[] = [],
 ): MemberLayout[] {
+  const unknownId = observerIds.find((id) => id > ports.length);
+  if (unknownId !== undefined) throw new ConfigError(`observer ${unknownId} is not one of the ${ports.length} servers`);
   const existingCount = existsSync(dir) ? readdirSync(dir).filter((name) => /^\d+$/.test(name)).length : 0;
   if (existingCount !== 0 && existingCount !== ports.length) {
     throw new ConfigError(
@@ -73,7 +76,8 @@ export function createEnsembleLayout(
     );
   }
   const servers = ports.map(({ quorum, election, client }, index) => {
-    return [`server.${index + 1}`, `${HOST}:${quorum}:${election};${HOST}:${client}`] as const;
+    const role = observerIds.includes(index + 1) ? ':observer' : '';
+    return [`server.${index + 1}`, `${HOST}:${quorum}:${election}${role};${HOST}:${client}`] as const;
   });
   return ports.map(({ client: clientPort, admin }, index) => {
     const id = index + 1;
@@ -94,6 +98,7 @@ export function createEnsembleLayout(
       clientPortAddress: HOST,
       clientPort: String(clientPort),
       dataDir,
+      ...(config.dataLogDir && { dataLogDir: join(config.dataLogDir, String(id)) }),
       ...Object.fromEntries(servers),
     };
     mkdirSync(dataDir, { recursive: true });

@@ -78,7 +78,7 @@ export class LocalMember {
   private spawn(): ChildProcess {
     const { id, configFile, logFile } = this.layout;
     const { onLog } = this;
-    const args = [...conditionFlags(), findExecutable(), 'member', configFile];
+    const args = [...inheritedFlags(), findExecutable(), 'member', configFile];
     const log = openSync(logFile, 'a');
     const child = spawn(process.execPath, args, {
       stdio: ['ignore', log, onLog ? 'pipe' : log, 'ipc'],
@@ -152,8 +152,9 @@ function findExecutable(): string {
   return executable;
 }
 
-/** Passes on flags such as `--conditions=lab-15`, so that the members also run the learner's file. */
-const conditionFlags = (): string[] => process.execArgv.filter((argument) => /^(?:--conditions|-C)=/.test(argument));
+/** Passes on flags such as `--conditions=lab-15`, so that the members also run the learner's file and name its lines. */
+const inheritedFlags = (): string[] =>
+  process.execArgv.filter((argument) => /^(?:--conditions=|-C=|--enable-source-maps$)/.test(argument));
 
 /** Returns the last error in the log, which explains why the member exited. */
 function readLastError(logFile: string): string {
