@@ -12,11 +12,11 @@ export interface GradeRow extends Similarity, Origin {
   readonly lab: string;
   readonly points: number;
   readonly of: number;
-  /** `passed`, `failed`, `expected start`, `refused`, `missing`. */
+  /** `passed`, `failed`, `expected start`, `refused`, `missing`, `not graded`. */
   readonly state: string;
   /**
    * The failure category: `types`, `wrong`, `error`, `hang`, `memory`, `crash`, `unwritten`, `slow`, `budget`,
-   * `refused`, `missing`.
+   * `refused`, `missing`, `not graded`.
    */
   readonly why: string;
   /** The first check that fails. */
@@ -54,7 +54,7 @@ export function formatCsv(rows: readonly GradeRow[]): string {
   const lines = rows.map((row) => {
     const byCheck = new Map(row.checks.map((check) => [check.id, pointsOf(check)]));
     return formatCsvLine([
-      ...COLUMNS.map((column) => row[column] ?? ''),
+      ...COLUMNS.map((column) => (column === 'points' && row.state === 'not graded' ? '' : (row[column] ?? ''))),
       ...ids.map((id) => byCheck.get(id) ?? ''),
       ...SIMILARITY_COLUMNS.map((column) => row[column] ?? ''),
       row.violated.join(' '),

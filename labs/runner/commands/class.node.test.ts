@@ -1,9 +1,11 @@
 /** Grades downloads through the command line, in a copy of the project. Lab 0 is the fastest to grade. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { zipSync } from 'fflate';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, test, vi } from 'vitest';
 import { HANG_TIMEOUT_MS, type RunResult, runProgram } from '#tests/processes/child-process.node.js';
-import { copyWorkspace, ensureDir, findLab, loadLabs, readText } from '../project.node.js';
+import { copyWorkspace, ensureDir, findLab, loadLabs, NotGradedError, readText } from '../project.node.js';
+import { CheckRunner } from '../sandbox/check-runner.node.js';
+import { gradeClass } from './class.node.js';
 
 const labs = await loadLabs();
 const lab = findLab(labs, '0');
@@ -44,4 +46,23 @@ test('Gradescope reports on the best file, even if another was graded after it',
   const { output } = JSON.parse(readText(workspace.path('results.json'))) as { output: string };
   expect(output).toMatch(/^graded payout-worker.ts\npassed over lab.zip\/a.ts \(0 of \d+\)\n/);
   expect(readFileSync(workspace.learnerFile(lab))).toEqual(broken);
+});
+
+test('a submission on which the grader gives up has no points, and the next one is graded', async () => {
+  ensureDir(workspace.path('class'));
+  writeFileSync(workspace.path('class/ada.ts'), answer);
+  writeFileSync(workspace.path('class/bob.ts'), broken);
+  vi.spyOn(console, 'log').mockReturnValue();
+  vi.spyOn(CheckRunner.prototype, 'checkTypes')
+    .mockRejectedValueOnce(new NotGradedError('it was suspended'))
+    .mockResolvedValueOnce({ layer: 'types', why: 'types', title: '', details: [], summary: '' });
+  await gradeClass(labs, workspace.path('class'), { lab });
+  const { exitCode } = process;
+  process.exitCode = 0;
+  const [, ada, bob] = readText(workspace.path('class/grades.csv')).split('\n');
+  expect(ada).toContain(
+    `ada,${lab.folder},,${points},not graded,not graded,,The file was not graded: it was suspended.`,
+  );
+  expect(bob).toContain(`bob,${lab.folder},0,${points},failed,types`);
+  expect(exitCode).toBe(1);
 });

@@ -13,7 +13,15 @@ import { type FoundSubmission, findSubmissions, type Submission } from '../class
 import { type GradeOptions, grade } from '../grading/grade.node.js';
 import { failureReason, firstFailure, type GradeResult } from '../grading/result.js';
 import { migrateSource } from '../migration/migrate-source.node.js';
-import { copyWorkspace, type Lab, LabError, projectWorkspace, readText, type Workspace } from '../project.node.js';
+import {
+  copyWorkspace,
+  type Lab,
+  LabError,
+  NotGradedError,
+  projectWorkspace,
+  readText,
+  type Workspace,
+} from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { truncate, wrap } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
@@ -94,7 +102,15 @@ async function gradeSubmission(
     return { row: { ...emptyRow, state, why: state, message: reason }, answer: null };
   }
   const { lab } = submission;
-  const { result, file, passedOver } = await gradeBest(workspace, submission, policy, runners.get(lab));
+  let graded: GradedFile;
+  try {
+    graded = await gradeBest(workspace, submission, policy, runners.get(lab));
+  } catch (error) {
+    if (!(error instanceof NotGradedError)) throw error;
+    process.exitCode = 1;
+    return { row: { ...emptyRow, state: 'not graded', why: 'not graded', message: error.message }, answer: null };
+  }
+  const { result, file, passedOver } = graded;
   const row: GradeRow = {
     ...emptyRow,
     points: result.points,

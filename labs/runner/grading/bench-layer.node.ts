@@ -1,11 +1,12 @@
 /** The benchmark layer: measures, in a separate process, how the running time of the learner's code scales. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
 import { median } from '#runtime/median.js';
 import { formatFactor, formatGrowth, logLogSlope, type SlopeCheck } from '../checks/bench-checks.js';
-import { type Lab, LabError, type Workspace } from '../project.node.js';
+import { type Lab, LabError, NotGradedError, type Workspace } from '../project.node.js';
 import type { BenchRequest, BenchResponse } from '../sandbox/bench-child.node.js';
 import { MEMORY_LIMIT_MB } from '../sandbox/protocol.js';
+import { WatchedProcess } from '../sandbox/watched-process.node.js';
 import { toFailure } from './failure.js';
 import type { CheckResult, Failure } from './result.js';
 
@@ -16,8 +17,6 @@ import type { CheckResult, Failure } from './result.js';
 const GROWTH_ROUNDS = 5;
 /** Untimed runs that let the JIT compiler warm up. */
 const WARMUP_RUNS = 3;
-const RESPONSE_TIMEOUT_MS = 60_000;
-const START_TIMEOUT_MS = 60_000;
 
 export interface BenchOptions {
   readonly onCheck?: (check: CheckResult) => void;
@@ -48,6 +47,7 @@ export async function runBenchmark(
         continue;
       }
       const measurement = await measure(check, index, benchProcess).catch((error: unknown) => {
+        if (error instanceof NotGradedError) throw error;
         return { measured: '', failure: failure(error, workspace, lab) };
       });
       const result: CheckResult = {
@@ -121,22 +121,30 @@ function failure(error: unknown, workspace: Workspace, lab: Lab): Failure {
   return error instanceof NoResponseError ? { ...measurement, kind: 'hang' } : measurement;
 }
 
-/** The benchmark process timed out or exited. */
+/** The benchmark process exceeded a limit or exited. */
 class NoResponseError extends Error {}
 
 class BenchProcess {
   readonly ready: Promise<Extract<BenchResponse, { kind: 'ready' }>>;
-  private readonly child: ChildProcess;
+  private readonly process: WatchedProcess;
+  /** Rejects when the process exits. */
+  private readonly exited: Promise<never>;
 
   constructor(workspace: Workspace, lab: Lab, conditions: readonly string[]) {
     const flags = conditions.map((condition) => `--conditions=${condition}`);
-    const args = [...flags, `--max-old-space-size=${MEMORY_LIMIT_MB}`, '--import', TSX];
     const program = workspace.path('labs', 'runner', 'sandbox', 'bench-child.node.ts');
-    this.child = spawn(process.execPath, [...args, program, workspace.labFile(lab, 'grade.bench.ts'), lab.specifier], {
+    this.process = new WatchedProcess(program, [workspace.labFile(lab, 'grade.bench.ts'), lab.specifier], {
       cwd: workspace.root,
-      stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
+      execArgv: [...flags, `--max-old-space-size=${MEMORY_LIMIT_MB}`, '--import', 'tsx'],
     });
-    this.ready = this.response(START_TIMEOUT_MS).then((response) => {
+    this.exited = this.process.watch().then(() => {
+      throw new NoResponseError(
+        this.process.hasHung
+          ? 'it did not return within its CPU time'
+          : 'the process exited: it ran out of memory or called process.exit',
+      );
+    });
+    this.ready = this.response().then((response) => {
       if (response.kind !== 'ready') throw new LabError(`the benchmark sent "${response.kind}" before it was ready`);
       if (response.module !== pathToFileURL(workspace.learnerFile(lab)).href) {
         throw new LabError(
@@ -149,40 +157,18 @@ class BenchProcess {
   }
 
   async measureMs(request: BenchRequest): Promise<number> {
-    this.child.send(request);
-    const response = await this.response(RESPONSE_TIMEOUT_MS);
+    this.process.send(request);
+    const response = await this.response();
     return response.kind === 'time' ? response.ms : Number.NaN;
   }
 
   kill(): void {
-    this.child.kill('SIGKILL');
+    this.process.kill();
   }
 
-  private response(timeoutMs: number): Promise<BenchResponse> {
-    return new Promise((resolve, reject) => {
-      const finish = (settle: () => void): void => {
-        clearTimeout(timer);
-        this.child.off('message', onMessage);
-        this.child.off('exit', onExit);
-        settle();
-      };
-      const onMessage = (response: BenchResponse): void =>
-        finish(() =>
-          response.kind === 'error'
-            ? reject(Object.assign(new Error(response.message), { stack: response.stack }))
-            : resolve(response),
-        );
-      const onExit = (): void =>
-        finish(() => reject(new NoResponseError('the process exited: it ran out of memory or called process.exit')));
-      const timer = setTimeout(
-        () => finish(() => reject(new NoResponseError(`it did not return within ${timeoutMs / 1000} s`))),
-        timeoutMs,
-      );
-      this.child.once('message', onMessage);
-      this.child.once('exit', onExit);
-    });
+  private async response(): Promise<BenchResponse> {
+    const [response] = (await Promise.race([once(this.process.child, 'message'), this.exited])) as [BenchResponse];
+    if (response.kind === 'error') throw Object.assign(new Error(response.message), { stack: response.stack });
+    return response;
   }
 }
-
-/** Resolved from the workspace, whose packages are linked. */
-const TSX = 'tsx';

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { runInNewContext } from 'node:vm';
-import { type Lab, projectWorkspace, readText } from '../project.node.js';
+import { type Lab, NotGradedError, projectWorkspace, readText } from '../project.node.js';
 import { addWatchEntries } from './compat/watch-entries.js';
 import { type Edition, type LabSources, possibleEditions } from './edition.js';
 import { importedModules, moduleOf, sourcePathOf } from './modules.js';
@@ -26,7 +26,11 @@ async function applyRenames(lab: Lab, text: string): Promise<string> {
   const run = (): string => migrate(text, sourcesOf(lab), editions, projectCompiler);
   try {
     return runInNewContext('run()', { run }, { timeout: TIME_LIMIT_MS }) as string;
-  } catch {
+  } catch (error) {
+    // This limit is on wall time, so it must not lead to a grade.
+    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') {
+      throw new NotGradedError('updating it from an earlier release took too long');
+    }
     // The compiler cannot handle this file. The grader runs it in a sandbox, and reports what is wrong with it.
     return text;
   }

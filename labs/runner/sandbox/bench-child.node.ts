@@ -1,6 +1,8 @@
 /** The benchmark process: runs a lab's `grade.bench.ts` with the learner's file and reports the times. */
 import { pathToFileURL } from 'node:url';
 import type { SlopeCheck } from '../checks/bench-checks.js';
+import { limitCpuTime, startMonitor } from './monitor.node.js';
+import { RESIDENT_LIMIT_MB } from './protocol.js';
 
 export interface BenchRequest {
   readonly index: number;
@@ -19,6 +21,13 @@ const [benchFile = '', specifier = ''] = process.argv.slice(2);
 const REPEATS = 3;
 /** Work this slow is measured once, because garbage collection and compilation barely affect it. */
 const NO_REPEAT_THRESHOLD_MS = 1000;
+/** Windows counts CPU time in steps of this size. */
+const CPU_RESOLUTION_MS = 16;
+/** For loading, and for each request. */
+const CPU_LIMIT_MS = 60_000;
+
+limitCpuTime(CPU_LIMIT_MS);
+startMonitor({ residentLimitMb: RESIDENT_LIMIT_MB });
 
 const respond = (message: BenchResponse): void => void process.send?.(message);
 const fail = (error: unknown): void => {
@@ -29,6 +38,7 @@ const fail = (error: unknown): void => {
 try {
   const { default: checks } = (await import(pathToFileURL(benchFile).href)) as { default: readonly SlopeCheck[] };
   process.on('message', ({ index, size }: BenchRequest) => {
+    limitCpuTime(CPU_LIMIT_MS);
     try {
       const { prepare } = checks[index] as SlopeCheck;
       respond({ kind: 'time', ms: measureBestMs(() => prepare(size)) });
@@ -54,9 +64,8 @@ function measureBestMs(prepare: () => () => void): number {
     work();
     const wallMs = performance.now() - startMs;
     const { user, system } = process.cpuUsage(startCpu);
-    // Wall time includes other processes, and CPU time includes the compiler's threads, so both are upper bounds. CPU
-    // time may be zero where its resolution is coarse.
-    bestMs = Math.min(bestMs, wallMs, (user + system) / 1000 || wallMs);
+    // Wall time includes other processes, and CPU time includes the compiler's threads, so both are upper bounds.
+    bestMs = Math.min(bestMs, wallMs, (user + system) / 1000 || CPU_RESOLUTION_MS);
     if (bestMs > NO_REPEAT_THRESHOLD_MS) break;
   }
   return bestMs;

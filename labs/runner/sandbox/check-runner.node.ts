@@ -1,15 +1,16 @@
 /**
- * Runs a lab's checks. The learner's code runs in a child process with a memory limit. That process appends its events
- * to a file, so they survive even if it has to be killed.
+ * Runs a lab's checks. The learner's code runs in a child process with limits on CPU time and memory. That process
+ * appends its events to a file, so they survive even if it has to be killed.
  */
-import { type ChildProcess, fork } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, mkdtempSync, openSync, readSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import type { BlockingError, CheckResult } from '../grading/result.js';
 import type { Lab, Workspace } from '../project.node.js';
 import { type CheckProgram, programFromSources } from './check-program.node.js';
 import {
+  type CpuLimitsMs,
   MEMORY_LIMIT_MB,
   type MutantStatus,
   type RunEvent,
@@ -18,7 +19,7 @@ import {
 } from './protocol.js';
 import { type CheckRun, RunCollector } from './run-collector.js';
 import { TypeCheckProcess } from './types-process.node.js';
-import { type TimeLimitsMs, Watchdog } from './watchdog.node.js';
+import { WatchedProcess } from './watched-process.node.js';
 
 export interface RunnerOptions {
   /** Default: the sources. */
@@ -26,7 +27,7 @@ export interface RunnerOptions {
   /** Type-checks the learner's file. Default: in a separate process. */
   readonly checkTypes?: () => Promise<BlockingError | null>;
   /** Overrides the CPU time after which code counts as hanging. */
-  readonly cpuLimitsMs?: Partial<TimeLimitsMs>;
+  readonly cpuLimitsMs?: Partial<CpuLimitsMs>;
   /** As in `RunRequest`. Default: false. */
   readonly isTrusted?: boolean;
 }
@@ -55,6 +56,9 @@ export interface MutantRun {
   readonly modules: readonly string[];
 }
 
+/** Far more than correct code needs. Loading includes compiling the chapters, if tsx has not cached them. */
+const CPU_LIMITS_MS: CpuLimitsMs = { load: 30_000, run: 20_000, check: 5000 };
+
 /** A process that crashed above this fraction of the memory limit is considered out of memory. */
 const NEAR_LIMIT_RATIO = 0.75;
 /** Above this multiple of the limit, which the heap alone cannot reach, an apparent hang counts as out of memory. */
@@ -66,8 +70,8 @@ export class CheckRunner {
   private readonly lab: Lab;
   private readonly conditions: readonly string[];
   private readonly tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-run-'));
-  private standby: CheckProcess | null = null;
-  private running: CheckProcess | null = null;
+  private standby: WatchedProcess | null = null;
+  private running: WatchedProcess | null = null;
   private runCount = 0;
   private readonly program: CheckProgram;
   private readonly options: RunnerOptions;
@@ -84,12 +88,18 @@ export class CheckRunner {
 
   /** Starts the process for the next run in advance. */
   prepare(): void {
-    this.standby ??= new CheckProcess(this.workspace, this.program);
+    const { entryPoint, execArgv, env } = this.program;
+    this.standby ??= new WatchedProcess(entryPoint, [], {
+      cwd: this.workspace.root,
+      env: { ...process.env, ...env },
+      execArgv: [`--max-old-space-size=${MEMORY_LIMIT_MB}`, ...execArgv],
+    });
   }
 
   /** May be called before or during a run. @returns null if there are no errors */
   checkTypes(): Promise<BlockingError | null> {
     if (this.options.checkTypes) return this.options.checkTypes();
+    if (this.typeChecker?.hasExited) this.typeChecker = null;
     this.typeChecker ??= new TypeCheckProcess(this.workspace, this.lab, this.conditions);
     return this.typeChecker.check();
   }
@@ -132,32 +142,31 @@ export class CheckRunner {
     onEvent: (event: RunEvent) => void,
   ): Promise<TerminationReason | null> {
     this.prepare();
-    const process = this.standby as CheckProcess;
+    const process = this.standby as WatchedProcess;
     this.standby = null;
     this.running = process;
     const request = this.createRequest(options);
-    const watchdog = new Watchdog(
-      process.pid,
-      request,
-      (event) => onEvent(event.event === 'modules' ? { ...event, paths: this.program.sourcesOf(event.paths) } : event),
-      this.options.cpuLimitsMs,
-    );
-    watchdog.start();
-    await process.run(request);
-    watchdog.stop();
-    // Node reports a full heap on stderr, but may not get the chance.
-    const isHeapFull =
-      /heap out of memory/.test(process.stderrTail) || watchdog.peakMb > MEMORY_LIMIT_MB * NEAR_LIMIT_RATIO;
-    const isOverLimit = watchdog.peakMb > MEMORY_LIMIT_MB * OVER_LIMIT_RATIO;
-    const isOutOfMemory = isOverLimit || (isHeapFull && watchdog.reason !== 'hang');
-    return isOutOfMemory ? 'memory' : watchdog.reason;
+    const events = new EventReader(request.eventsFile);
+    const readEvents = (): void => {
+      for (const event of events.read()) {
+        onEvent(event.event === 'modules' ? { ...event, paths: this.program.sourcesOf(event.paths) } : event);
+      }
+    };
+    process.send(request);
+    try {
+      await process.watch(readEvents);
+      readEvents();
+    } finally {
+      events.close();
+    }
+    return terminationReasonOf(process);
   }
 
   close(): void {
     this.abortRun();
     this.standby?.kill();
     this.typeChecker?.kill();
-    rmSync(this.tempDir, { recursive: true, force: true });
+    removeTree(this.tempDir);
   }
 
   private createRequest(options: Partial<RunRequest>): RunRequest {
@@ -173,12 +182,11 @@ export class CheckRunner {
     } = options;
     this.runCount++;
     const eventsFile = join(this.tempDir, `events-${this.runCount}.jsonl`);
-    const stuckFile = join(this.tempDir, `stuck-${this.runCount}`);
     writeFileSync(eventsFile, '');
     return {
       ...this.program.currentFiles(),
       eventsFile,
-      stuckFile,
+      cpuLimitsMs: { ...CPU_LIMITS_MS, ...this.options.cpuLimitsMs },
       only,
       slowChecks,
       seeds,
@@ -192,42 +200,34 @@ export class CheckRunner {
   }
 }
 
-const MAX_STDERR_CHARS = 20_000;
+function terminationReasonOf({ hasHung, peakMb, stderrTail }: WatchedProcess): TerminationReason | null {
+  if (peakMb > MEMORY_LIMIT_MB * OVER_LIMIT_RATIO) return 'memory';
+  if (hasHung) return 'hang';
+  // Node reports a full heap on stderr, but may not get the chance.
+  return /heap out of memory/.test(stderrTail) || peakMb > MEMORY_LIMIT_MB * NEAR_LIMIT_RATIO ? 'memory' : null;
+}
 
-/** A check-child.node.ts process that waits for its request. */
-class CheckProcess {
-  /** The end of Node's own error output. */
-  stderrTail = '';
-  private readonly child: ChildProcess;
-  private readonly exited: Promise<void>;
+/** Follows the file to which the check process appends. */
+class EventReader {
+  private readonly file: number;
+  private offset = 0;
 
-  constructor(workspace: Workspace, { entryPoint, execArgv, env }: CheckProgram) {
-    this.child = fork(entryPoint, {
-      cwd: workspace.root,
-      env: { ...process.env, ...env },
-      execArgv: [`--max-old-space-size=${MEMORY_LIMIT_MB}`, ...execArgv],
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-    });
-    this.exited = new Promise((resolve, reject) => {
-      this.child.once('error', reject);
-      this.child.once('close', () => resolve());
-    });
-    this.child.stderr?.on('data', (chunk: Buffer) => {
-      this.stderrTail = (this.stderrTail + chunk.toString()).slice(-MAX_STDERR_CHARS);
-    });
+  constructor(path: string) {
+    this.file = openSync(path, 'r');
   }
 
-  get pid(): number {
-    return this.child.pid as number;
+  /** The events since the last call. */
+  read(): RunEvent[] {
+    const bytes = Buffer.alloc(fstatSync(this.file).size - this.offset);
+    readSync(this.file, bytes, 0, bytes.length, this.offset);
+    // The last line may be incomplete.
+    const completeBytes = bytes.lastIndexOf('\n') + 1;
+    this.offset += completeBytes;
+    const lines = bytes.toString('utf8', 0, completeBytes).split('\n').slice(0, -1);
+    return lines.map((line) => JSON.parse(line) as RunEvent);
   }
 
-  /** Resolves when the process exits. */
-  run(request: RunRequest): Promise<void> {
-    this.child.send(request);
-    return this.exited;
-  }
-
-  kill(): void {
-    this.child.kill('SIGKILL');
+  close(): void {
+    closeSync(this.file);
   }
 }

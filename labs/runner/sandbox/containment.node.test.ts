@@ -7,7 +7,7 @@ import { checkTypes } from '../grading/types-layer.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, type Workspace } from '../project.node.js';
 import { CheckRunner } from './check-runner.node.js';
 
-// The watchdog may take minutes to report a hang.
+// A busy machine may take minutes to use up a CPU limit.
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
 
 let lab: Lab;
@@ -24,7 +24,7 @@ beforeAll(async () => {
   runner = new CheckRunner(workspace, lab, []);
   impatientRunner = new CheckRunner(workspace, lab, [], {
     checkTypes: () => runner.checkTypes(),
-    cpuLimitsMs: { check: 2000, run: 12_000 },
+    cpuLimitsMs: { load: 8000, check: 2000, run: 12_000 },
   });
   answer = readFileSync(workspace.referenceFile(lab), 'utf8');
 });

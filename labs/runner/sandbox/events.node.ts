@@ -5,8 +5,9 @@
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { currentTrace, print } from '../checks/current-attempt.js';
-import { setHangDiagnostics, startHangLocator } from './hang-locator.node.js';
-import type { RunEvent, RunRequest } from './protocol.js';
+import { hangLocatorSource, setHangDiagnostics } from './hang-locator.node.js';
+import { limitCpuTime, startMonitor } from './monitor.node.js';
+import { RESIDENT_LIMIT_MB, type RunEvent, type RunRequest } from './protocol.js';
 
 /** Null until the run starts. */
 let request: RunRequest | null = null;
@@ -31,11 +32,17 @@ export function initRun(runRequest: RunRequest): void {
   process.on('uncaughtException', reportStrayError);
   process.on('unhandledRejection', reportStrayError);
   setHangDiagnostics(() => JSON.stringify(currentTrace()));
-  if (!runRequest.isTrusted) startHangLocator(runRequest, REFERENCE_URL_SUFFIX);
+  limitCpuTime(request.cpuLimitsMs.load);
+  startMonitor({ residentLimitMb: RESIDENT_LIMIT_MB, beforeKill: hangLocatorSource(request, REFERENCE_URL_SUFFIX) });
 }
 
 export function emitEvent(event: RunEvent): void {
-  if (request !== null) appendFileSync(request.eventsFile, `${JSON.stringify(event)}\n`);
+  if (request === null) return;
+  // A loop in the learner's code can cause these two forever, so they do not count as progress.
+  if (event.event !== 'sent' && event.event !== 'stray') {
+    limitCpuTime(request.cpuLimitsMs[event.event === 'seed' ? 'run' : 'check']);
+  }
+  appendFileSync(request.eventsFile, `${JSON.stringify(event)}\n`);
 }
 
 export function captureOutput(onOutput: (text: string) => void): void {

@@ -1,10 +1,9 @@
 /**
- * Finds where the learner's code hangs. An infinite loop blocks the event loop, but a debugger can still pause it. One
- * waits in a worker thread until the watchdog requests a report by creating a file.
+ * Finds where the learner's code hangs. An infinite loop blocks the event loop, but a debugger can still pause it. This
+ * one runs in the thread of monitor.node.ts.
  */
 
 import type { Debugger } from 'node:inspector';
-import { Worker } from 'node:worker_threads';
 import type { SourceLocation } from '../grading/result.js';
 import type { HangEvent, RunEvent, RunRequest } from './protocol.js';
 
@@ -16,51 +15,39 @@ export function setHangDiagnostics(diagnostics: () => string): void {
   Object.assign(globalThis, { [Symbol.for(DIAGNOSTICS_KEY)]: diagnostics });
 }
 
-/** The compiler inserts calls to this helper to preserve function names. */
-const NAME_HELPER_SHIM = 'const __name = (it) => it;';
-
 /**
- * Must be called on the main thread.
  * @param hiddenUrlSuffix scripts whose URL has this suffix are omitted from the loaded files
+ * @returns an expression that appends the location to the run's events
  */
-export function startHangLocator({ stuckFile, eventsFile, learnerFile }: RunRequest, hiddenUrlSuffix: string): void {
-  const workerData = { stuckFile, eventsFile, learnerFile, hiddenUrlSuffix, diagnosticsKey: DIAGNOSTICS_KEY };
-  // Without the process's options, which would start a second TypeScript loader.
-  new Worker(`${NAME_HELPER_SHIM}(${locatorMain})(require)`, { eval: true, execArgv: [], workerData }).unref();
+export function hangLocatorSource({ eventsFile, learnerFile }: RunRequest, hiddenUrlSuffix: string): string {
+  const options: LocatorOptions = { eventsFile, learnerFile, hiddenUrlSuffix, diagnosticsKey: DIAGNOSTICS_KEY };
+  return `(${locateHang})(require, ${JSON.stringify(options)})`;
 }
+
+type LocatorOptions = Readonly<Record<'eventsFile' | 'learnerFile' | 'hiddenUrlSuffix' | 'diagnosticsKey', string>>;
 
 /**
  * Runs in the worker from its source text, which avoids compiling there. It must not reference anything else in this
  * file.
  */
-function locatorMain(require: NodeJS.Require): void {
-  const { appendFileSync, existsSync } = require('node:fs') as typeof import('node:fs');
+function locateHang(require: NodeJS.Require, options: LocatorOptions): Promise<void> {
+  const { appendFileSync } = require('node:fs') as typeof import('node:fs');
   const { Session } = require('node:inspector') as typeof import('node:inspector');
   const { SourceMap } = require('node:module') as typeof import('node:module');
   const { fileURLToPath, pathToFileURL } = require('node:url') as typeof import('node:url');
-  const { workerData } = require('node:worker_threads') as typeof import('node:worker_threads');
-  const { stuckFile, eventsFile, learnerFile, hiddenUrlSuffix, diagnosticsKey } = workerData as Record<string, string>;
+  const { eventsFile, learnerFile, hiddenUrlSuffix, diagnosticsKey } = options;
 
-  const POLL_INTERVAL_MS = 100;
   /** A loop passes through many locations. The loop itself is the frame that all samples share. */
   const SAMPLES = 12;
   const SAMPLE_INTERVAL_MS = 7;
   /** A thread that has not paused by then is idle, not looping. */
   const PAUSE_TIMEOUT_MS = 4000;
+  /** Formatting the diagnostics can call the learner's code, which may loop again. */
+  const DIAGNOSTICS_TIMEOUT_MS = 60_000;
 
   const session = new Session();
   const scripts = new Map<string, Debugger.ScriptParsedEventDataType>();
-  let isRequested = false;
-  // The interval continues after a request, because nothing else keeps this thread alive while debugger replies are
-  // pending.
-  const graderPid = process.ppid;
-  setInterval(() => {
-    // If the grader is gone, nothing else would stop an infinite loop.
-    if (process.ppid !== graderPid) process.kill(process.pid, 'SIGKILL');
-    if (isRequested || !existsSync(stuckFile as string)) return;
-    isRequested = true;
-    void reportHang();
-  }, POLL_INTERVAL_MS);
+  return reportHang();
 
   async function reportHang(): Promise<void> {
     session.connectToMainThread();
@@ -85,9 +72,9 @@ function locatorMain(require: NodeJS.Require): void {
       diagnostics: await readDiagnostics(frames?.at(-1)),
     };
     const files = [...scripts.values()].map(({ url }) => url).filter((url) => url.startsWith('file:'));
-    const urls = files.filter((url) => !url.endsWith(hiddenUrlSuffix as string));
+    const urls = files.filter((url) => !url.endsWith(hiddenUrlSuffix));
     const modules: RunEvent = { event: 'modules', paths: urls.map((url) => fileURLToPath(url)) };
-    for (const each of [modules, event]) appendFileSync(eventsFile as string, `${JSON.stringify(each)}\n`);
+    for (const each of [modules, event]) appendFileSync(eventsFile, `${JSON.stringify(each)}\n`);
   }
 
   function pause(): Promise<Debugger.CallFrame[] | null> {
@@ -107,6 +94,7 @@ function locatorMain(require: NodeJS.Require): void {
         const value: unknown = error === null ? response.result.value : null;
         resolve(typeof value === 'string' ? value : null);
       };
+      setTimeout(() => resolve(null), DIAGNOSTICS_TIMEOUT_MS);
       session.post('Debugger.evaluateOnCallFrame', request, onResult);
     });
   }
@@ -144,7 +132,7 @@ function locatorMain(require: NodeJS.Require): void {
     location: { scriptId, lineNumber, columnNumber = 0 },
   }: Debugger.CallFrame): SourceLocation | null {
     const { url = '', sourceMapURL = '' } = scripts.get(scriptId) ?? {};
-    if (url !== learnerFile && url !== pathToFileURL(learnerFile as string).href) return null;
+    if (url !== learnerFile && url !== pathToFileURL(learnerFile).href) return null;
     const map = /^data:application\/json;.*base64,(.*)$/.exec(sourceMapURL)?.[1];
     if (map === undefined) return { line: lineNumber + 1, column: columnNumber + 1 };
     const entry = new SourceMap(JSON.parse(Buffer.from(map, 'base64').toString())).findEntry(lineNumber, columnNumber);

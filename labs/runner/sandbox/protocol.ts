@@ -4,8 +4,7 @@ import type { CheckResult, SourceLocation } from '../grading/result.js';
 export interface RunRequest extends CheckSelection {
   /** Events are appended to this file as JSON lines, so that they outlive the process. */
   readonly eventsFile: string;
-  /** The watchdog creates this file to request the location of a hang. */
-  readonly stuckFile: string;
+  readonly cpuLimitsMs: CpuLimitsMs;
   /** `grade.test.ts` of the lab. */
   readonly gradeFile: string;
   /** Used to find the learner's frames in stack traces. */
@@ -16,7 +15,7 @@ export interface RunRequest extends CheckSelection {
   readonly mutants: readonly string[] | null;
   /**
    * The file is one of the lab's own answers, which neither loop nor cheat. The process then does without the debugger that
-   * locates a hang and lists the loaded files, which costs more than the unit checks.
+   * lists the loaded files, which costs more than the unit checks.
    */
   readonly isTrusted: boolean;
 }
@@ -51,7 +50,15 @@ export const ALL_CHECKS: CheckSelection = {
 
 export type TerminationReason = 'hang' | 'memory' | 'crash';
 
+/** The CPU time between events: while the checks load, during a simulated run, and in any other check. */
+export type CpuLimitsMs = Readonly<Record<'load' | 'run' | 'check', number>>;
+
 export const MEMORY_LIMIT_MB = 512;
+/** Includes the off-heap memory of Node and the tools. */
+export const RESIDENT_LIMIT_MB = 1500;
+
+/** The pipe on which a process's monitor reports. Each line is its resident memory in MB, or `hang`. */
+export const MONITOR_FD = 4;
 
 export type RunEvent =
   | { readonly event: 'check'; readonly check: CheckResult }

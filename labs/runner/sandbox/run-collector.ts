@@ -63,13 +63,17 @@ export class RunCollector {
     }
   }
 
-  /** @param killReason why the process was terminated; null if it exited on its own */
-  finish(killReason: TerminationReason | null): CheckRun {
+  /**
+   * @param killReason why the process was terminated; null if it exited on its own
+   * @param killMessage replaces the usual explanation of that reason
+   */
+  finish(killReason: TerminationReason | null, killMessage?: string): CheckRun {
     const { checks, running, stuck, modules } = this;
     const reason = killReason ?? (stuck === null ? 'crash' : 'hang');
+    const message = killMessage ?? TERMINATION_MESSAGES[reason];
     if (running !== null) {
       const check = checks.get(running.id) as CheckResult;
-      const failure = terminationFailure(reason, running, stuck);
+      const failure = terminationFailure(reason, message, running, stuck);
       checks.set(running.id, {
         ...check,
         state: 'failed',
@@ -78,9 +82,7 @@ export class RunCollector {
       });
     }
     const loadFailure =
-      checks.size > 0
-        ? null
-        : (this.loadError ?? { reason, summary: TERMINATION_MESSAGES[reason], place: stuck?.place ?? null });
+      checks.size > 0 ? null : (this.loadError ?? { reason, summary: message, place: stuck?.place ?? null });
     const strayErrors = running === null ? this.strayErrors : [];
     return { checks: [...checks.values()], modules, loadFailure, strayErrors };
   }
@@ -102,21 +104,19 @@ const TERMINATION_MESSAGES: Record<TerminationReason, string> = {
 
 function terminationFailure(
   reason: TerminationReason,
+  message: string,
   { sent, seed }: RunningCheck,
   stuck: HangEvent | null,
 ): CheckResult['failure'] {
   const trace = JSON.parse(stuck?.diagnostics ?? 'null') as Trace | null;
   const lastCall = sent.at(-1)?.trim();
-  const summary =
-    lastCall === undefined || seed !== null
-      ? TERMINATION_MESSAGES[reason]
-      : `${lastCall}: ${TERMINATION_MESSAGES[reason]}`;
+  const summary = lastCall === undefined || seed !== null ? message : `${lastCall}: ${message}`;
   return {
     kind: reason,
     summary,
     subject: null,
     expected: 'it returns',
-    got: TERMINATION_MESSAGES[reason],
+    got: message,
     place: stuck?.place ?? null,
     ...(trace ?? { sent: sent.slice(-16), diagram: [], printed: '' }),
     seed,

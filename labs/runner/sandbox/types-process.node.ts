@@ -1,8 +1,8 @@
 /** The grader's handle on types-child.node.ts. */
-import { type ChildProcess, fork } from 'node:child_process';
 import type { BlockingError } from '../grading/result.js';
-import { type Lab, LabError, type Workspace } from '../project.node.js';
+import { type Lab, NotGradedError, type Workspace } from '../project.node.js';
 import type { TypeCheckResponse } from './types-child.node.js';
+import { WatchedProcess } from './watched-process.node.js';
 
 interface PendingCheck {
   readonly resolve: (obstacle: BlockingError | null) => void;
@@ -10,30 +10,40 @@ interface PendingCheck {
 }
 
 export class TypeCheckProcess {
-  private readonly child: ChildProcess;
+  hasExited = false;
+  private readonly process: WatchedProcess;
   /** Responses arrive in request order. */
   private readonly pending: PendingCheck[] = [];
 
   constructor(workspace: Workspace, lab: Lab, conditions: readonly string[]) {
     const program = workspace.path('labs', 'runner', 'sandbox', 'types-child.node.ts');
-    this.child = fork(program, [workspace.root, lab.folder, ...conditions], {
+    this.process = new WatchedProcess(program, [workspace.root, lab.folder, ...conditions], {
       cwd: workspace.root,
       // The compiler runs for seconds, in which inlining costs V8 more time than it saves.
       execArgv: ['--no-turbo-inlining', '--import', 'tsx'],
     });
-    this.child.on('message', ({ obstacle }: TypeCheckResponse) => this.pending.shift()?.resolve(obstacle));
-    this.child.once('exit', (code) => {
-      for (const { reject } of this.pending) reject(new LabError(`the type checker exited with code ${code}`));
+    this.process.child.on('message', ({ obstacle }: TypeCheckResponse) => this.pending.shift()?.resolve(obstacle));
+    this.watch().catch((error: Error) => {
+      this.hasExited = true;
+      for (const { reject } of this.pending) reject(error);
     });
   }
 
   /** @returns null if there are no errors */
   check(): Promise<BlockingError | null> {
-    this.child.send('check');
+    this.process.send('check');
     return new Promise((resolve, reject) => this.pending.push({ resolve, reject }));
   }
 
   kill(): void {
-    this.child.kill('SIGKILL');
+    this.process.kill();
+  }
+
+  private async watch(): Promise<never> {
+    await this.process.watch();
+    const { hasHung, child, stderrTail } = this.process;
+    if (hasHung) throw new NotGradedError('the type checker exceeded its CPU time');
+    process.stderr.write(stderrTail);
+    throw new NotGradedError(`the type checker exited with ${child.signalCode ?? `code ${child.exitCode}`}`);
   }
 }

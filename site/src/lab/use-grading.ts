@@ -33,6 +33,8 @@ export interface Grader {
 
 /** Seconds without an event. They are counted in ticks, so that a computer that sleeps does not cause a timeout. */
 const HANG_SECONDS = 20;
+/** A page cannot measure CPU time, so it cannot tell a loop from a busy computer. */
+const HANG_MESSAGE = `it was stopped after ${HANG_SECONDS} seconds: either it never returns, or this computer is very busy`;
 
 const NO_RESULTS = { checks: [], loadFailure: null, strayErrors: [], problem: null } as const;
 
@@ -98,7 +100,7 @@ function runChecks(
     update(change);
   };
   const watchdog = setInterval(() => {
-    if (++silentSeconds > HANG_SECONDS) finish({ ...collector.finish('hang'), state: 'finished' });
+    if (++silentSeconds > HANG_SECONDS) finish({ ...collector.finish('hang', HANG_MESSAGE), state: 'finished' });
   }, 1000);
   signal.addEventListener('abort', () => finish({}));
   worker.onerror = () => finish({ state: 'stopped', problem: 'The grader could not be started. Reload the page.' });
