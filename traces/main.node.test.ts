@@ -47,7 +47,11 @@ describeWithPeers([peers.apacheServer, peers.jdk], 'with Apache ZooKeeper', () =
       join(folder, 'Leader.java'),
       Array.from({ length: 3000 }, (_, index) => `  line ${index + 1}`).join('\r\n'),
     );
-    const { exitCode, stdout, stderr } = await trace(['write', '--source', checkout]);
+    const { exitCode, stdout, stderr } = await trace(['write', '--source', checkout], {
+      // Unlike JAVA_TOOL_OPTIONS, it overrides the command line.
+      _JAVA_OPTIONS: '"-Dline.separator=\r\n"',
+      JAVA_TOOL_OPTIONS: '-Duser.language=tr -Dfile.encoding=UTF-16',
+    });
     expect(exitCode, stderr).toBe(0);
 
     const [, line] = /Leader\.tryToCommit:(\d+)/.exec(stdout) ?? [];

@@ -1,9 +1,11 @@
 /** `npm run trace`: watches Apache ZooKeeper's real server take the path of a tour, beside Zoowalk. */
 import { Command, Option } from 'commander';
 import { integerBetween, parseSeconds } from '#runtime/node/option-parsers.node.js';
+import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import { formatTable } from '#runtime/table.js';
 import { createClassArchive } from '#tests/peers/java.node.js';
-import { assertJdkInstalled, resolveJavaPeers } from '#tests/peers/maven.node.js';
+import { assertJdkInstalled } from '#tests/peers/jdk.node.js';
+import { resolveJavaPeers } from '#tests/peers/maven.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import { exitOnInterrupt } from '#tests/processes/exit-on-interrupt.node.js';
 import { terminalTheme } from '../labs/runner/report/terminal.node.js';
@@ -65,7 +67,7 @@ try {
 process.exit();
 
 async function run(name: string | undefined, options: Options): Promise<void> {
-  assertNoFlagWasSwallowed(name);
+  rejectSwallowedFlags(program, name === undefined ? 'trace' : `trace ${name}`);
   if (name !== undefined && !scenarioNames().includes(name))
     throw new Error(`there is no scenario "${name}". To list them: npm run trace`);
   if (options.save) return save(name === undefined ? scenarioNames() : [name], options);
@@ -139,15 +141,4 @@ async function prepareJava(): Promise<void> {
   if (process.env.ZOOWALK_APACHE_HOME) return assertJdkInstalled();
   resolveJavaPeers();
   await createClassArchive();
-}
-
-/** npm passes on only the flags after `--`, and exports the others as environment variables. */
-function assertNoFlagWasSwallowed(name: string | undefined): void {
-  // The other flags have names that a reader's .npmrc may set.
-  const options = program.options.filter((option) => ['debug', 'detail', 'source', 'context'].includes(option.name()));
-  const swallowed = options.find((option) => process.env[`npm_config_${option.name()}`] !== undefined);
-  if (swallowed === undefined || process.env.npm_lifecycle_event !== 'trace') return;
-  throw new Error(
-    `npm did not pass on ${swallowed.long}. Put -- before it: npm run trace ${name ? `${name} ` : ''}-- ${swallowed.flags}`,
-  );
 }

@@ -9,7 +9,5 @@ export async function setup(): Promise<void> {
   }
   // The lookup comes first, so that a wrong ZOOWALK_APACHE_HOME fails once instead of in every file.
   if (!peers.apacheServer.isInstalled() || peersAreSkipped()) return;
-  await createClassArchive().catch((error: unknown) => {
-    console.warn(`Java will start slowly, because its class archive could not be created. ${String(error)}`);
-  });
+  await createClassArchive();
 }

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { removeTree } from '#runtime/node/file-tree.node.js';
 import { projectPath } from '#tests/harness/project-files.node.js';
 import { mainJars } from '#tests/peers/jars.node.js';
-import { findJdkTool } from '#tests/peers/jdk.node.js';
+import { findJdkTool, UNIFORM_OUTPUT_OPTIONS } from '#tests/peers/jdk.node.js';
 import { javaBinary } from '#tests/peers/peers.node.js';
 import { type RunOptions, type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 
@@ -26,10 +26,10 @@ export function jvmOptions(extraJars: readonly string[] = []): string[] {
   return [...FAST_STARTUP_OPTIONS, ...sharing, ...classPathOptions([...mainJars(), ...extraJars])];
 }
 
-/** Sets the class path, and turns logging off unless a later option sets the level. */
+/** Sets the class path and the format of the output, and turns logging off unless a later option sets the level. */
 export function classPathOptions(jars: readonly string[] = mainJars()): string[] {
   const logging = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=off', `-Dlogback.configurationFile=${LOGBACK_CONFIG}`];
-  return [...logging, '-cp', jars.join(delimiter)];
+  return [...UNIFORM_OUTPUT_OPTIONS, ...logging, '-cp', jars.join(delimiter)];
 }
 
 export function propertyOptions(properties: Readonly<Record<string, string>> = {}): string[] {
@@ -50,10 +50,7 @@ export async function keytool(...args: readonly string[]): Promise<void> {
   if (result.exitCode !== 0) throw new Error(`keytool ${args[0]}: ${result.stdout}${result.stderr}`);
 }
 
-/**
- * Creates the archive unless it exists.
- * @throws {Error} (as a rejection) if Java fails, for example because it has no compiler
- */
+/** Creates the archive unless it exists. It only warns if that fails, as it does on a JVM other than HotSpot. */
 export async function createClassArchive(): Promise<void> {
   const archive = archiveFile();
   if (existsSync(archive)) return;
@@ -70,6 +67,9 @@ export async function createClassArchive(): Promise<void> {
     await java('-Xshare:dump', '-XX:SharedClassListFile=classes.txt', '-XX:SharedArchiveFile=classes.jsa');
     // The rename is atomic, so a concurrent test run never sees a partial archive.
     renameSync(join(directory, 'classes.jsa'), archive);
+  } catch (error) {
+    const [reason] = String(error).split('\n');
+    console.warn(`Java will start slowly, because its class archive could not be created. ${reason}`);
   } finally {
     removeTree(directory);
   }

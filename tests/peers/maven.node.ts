@@ -5,20 +5,11 @@ import { dirname, join } from 'node:path';
 import { removeTree } from '#runtime/node/file-tree.node.js';
 import { type Application, isPomResolved, mavenProject } from '#tests/peers/jars.node.js';
 import { FAST_STARTUP_OPTIONS } from '#tests/peers/java.node.js';
-import { javaVersion } from '#tests/peers/jdk.node.js';
+import { assertJdkInstalled } from '#tests/peers/jdk.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 
 export function isMavenInstalled(): boolean {
   return runMaven('--version', 'ignore');
-}
-
-/** @throws {Error} if there is no JDK; the message says what to install */
-export function assertJdkInstalled(): void {
-  // macOS has placeholders for the JDK's tools, so finding them is not enough.
-  if (!peers.jdk.isInstalled() || javaVersion() === null) {
-    const place = process.env.JAVA_HOME ? `in JAVA_HOME (${process.env.JAVA_HOME})` : 'on the PATH';
-    throw new Error(`there is no JDK ${place}. Install JDK 17 or later, and set JAVA_HOME to its directory.`);
-  }
 }
 
 /**
@@ -30,7 +21,7 @@ export function resolveJavaPeers(application?: Application): void {
   assertJdkInstalled();
   if (isPomResolved(application)) return;
   if (!isMavenInstalled())
-    throw new Error('cannot run mvn. Install Apache Maven, and add its bin directory to the PATH.');
+    throw new Error('Install Apache Maven and add its bin directory to the PATH: the command mvn does not run.');
   const { pomFile, directory, resolvedPomFile } = mavenProject(application);
   const title = application === undefined ? 'the Java peers' : peers[application].title;
   console.log(`Downloading ${title} into ${directory}\nThis happens only once, and can take a minute.`);

@@ -13,7 +13,7 @@ export interface InteractiveProcess extends AsyncDisposable {
 }
 
 /**
- * Starts the process, merging its stdout and stderr.
+ * Starts the process, merging its stdout and stderr. Lines end in LF, even if the process prints CRLF.
  * @param env added to this process's environment
  */
 export function spawnInteractive(
@@ -37,7 +37,7 @@ export function spawnInteractive(
   });
   for (const stream of [child.stdout, child.stderr]) {
     stream?.setEncoding('utf8').on('data', (text: string) => {
-      unread += text;
+      unread = (unread + text).replaceAll('\r\n', '\n');
       wake();
     });
   }

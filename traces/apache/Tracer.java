@@ -12,15 +12,16 @@ import java.util.stream.*;
  * A debugger without a user interface, built on the JDK's debugger interface (JDI). It stops a thread at each probe, reports
  * the thread's stack and values, and resumes it when told to. It only reads the traced program's memory.
  *
- * Commands, one per line with tabs between the fields:  listen PROCESS | probe ID AT CALLS PATH... | resume HIT
- * It replies to the first two, and reports each hit, with one line of JSON.
+ * Commands, one per line with tabs between the fields:  listen PROCESS | probe ID AT CALLS PATH... | suspend PROCESS | resume HIT
+ * It replies to all but the last, and reports each hit, with one line of JSON.
  */
 public class Tracer {
   /** The breakpoint is on entry to `calls`. The values are those in the frame of `at`, which is the same method or a caller. */
   record Probe(String id, String at, String calls, List<String> paths) {}
 
   static final List<Probe> probes = new CopyOnWriteArrayList<>();
-  static final Set<VirtualMachine> machines = ConcurrentHashMap.newKeySet();
+  /** The latest JVM of each process. */
+  static final Map<String, VirtualMachine> machines = new ConcurrentHashMap<>();
   static final Map<String, EventSet> suspended = new ConcurrentHashMap<>();
   static final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
   static long hitCount = 0;
@@ -34,7 +35,11 @@ public class Tracer {
         case "probe" -> {
           var probe = new Probe(fields[1], fields[2], fields[3], List.of(fields).subList(4, fields.length));
           probes.add(probe);
-          for (var vm : machines) unlessGone(() -> install(vm, probe));
+          for (var vm : machines.values()) unlessGone(() -> install(vm, probe));
+          out.println("{\"reply\":\"\"}");
+        }
+        case "suspend" -> {
+          unlessGone(machines.get(fields[1])::suspend);
           out.println("{\"reply\":\"\"}");
         }
         case "resume" -> unlessGone(suspended.remove(fields[1])::resume);
@@ -55,7 +60,7 @@ public class Tracer {
     new Thread(() -> unlessGone(() -> {
       var vm = connector.accept(arguments);
       connector.stopListening(arguments);
-      machines.add(vm);
+      machines.put(process, vm);
       for (var probe : probes) install(vm, probe);
       while (true) handle(process, vm.eventQueue().remove());
     })).start();

@@ -43,7 +43,7 @@ describeWithPeers([peers.apacheServer, peers.jdk], 'npm run trace write -- --deb
     const command = /^jdb .*/m.exec(page)?.[0].replace('5005', port) ?? '';
     expect(instructions).toContain(`  ${command}\n`);
 
-    await using jdb = spawnInteractive(findJdkTool('jdb') ?? 'jdb', command.split(' ').slice(1));
+    await using jdb = spawnInteractive(findJdkTool('jdb') ?? 'jdb', command.replaceAll('"', '').split(' ').slice(1));
     await jdb.waitFor(/Initializing jdb/);
     const follow = async (transcript: string) => {
       for (const line of transcript.split('\n')) {

@@ -2,6 +2,8 @@
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { freePort } from '#runtime/node/free-port.node.js';
+import { findJdkTool, UNIFORM_OUTPUT_OPTIONS } from '#tests/peers/jdk.node.js';
+import { spawnInteractive } from '#tests/processes/interactive-process.node.js';
 import { type Theme, wrap } from '../../labs/runner/report/theme.js';
 import { RealStage } from '../run/real-stage.node.js';
 import type { Scenario } from '../scenario.js';
@@ -49,6 +51,13 @@ export async function debugScenario(scenario: Scenario, trace: Trace, options: D
       const address = `${HOST}:${ports.get(name) ?? (await freePort())}`;
       return `-agentlib:jdwp=transport=dt_socket,server=y,quiet=y,suspend=${waits ? 'y' : 'n'},address=${address}`;
     },
+    async pause(name) {
+      if (await suspendWithJdb(ports.get(name) as number)) return;
+      say(
+        theme.bold(`${name} must hang now. Suspend all its threads in your debugger (jdb: suspend), and press Enter.`),
+      );
+      await lines.next();
+    },
     async record(running) {
       isRecording = true;
       say(instructions(trace, ports, options));
@@ -76,7 +85,8 @@ function instructions(trace: Trace, ports: ReadonlyMap<string, number>, options:
   return [
     `${theme.bold(trace.title)}\n${withoutBackticks(trace.setting)}`,
     `Attach to ${target} with one of these:\n${indent([
-      `jdb -connect com.sun.jdi.SocketAttach:hostname=${HOST},port=${port}`,
+      // Windows PowerShell would split the argument at the comma.
+      `jdb -connect "${jdbConnector(port)}"`,
       `IntelliJ IDEA: a Remote JVM Debug configuration for ${HOST}, port ${port}`,
       `VS Code: a Java "attach" configuration for ${HOST}, port ${port}`,
     ])}`,
@@ -88,6 +98,19 @@ function instructions(trace: Trace, ports: ReadonlyMap<string, number>, options:
   ]
     .map((paragraph) => `\n${paragraph}\n`)
     .join('');
+}
+
+const jdbConnector = (port: number): string => `com.sun.jdi.SocketAttach:hostname=${HOST},port=${port}`;
+
+/**
+ * Suspends all threads of a JVM. jdb stays attached, and exits when the JVM is killed.
+ * @returns false if the reader's debugger is attached, because a JVM accepts only one
+ */
+async function suspendWithJdb(port: number): Promise<boolean> {
+  const options = UNIFORM_OUTPUT_OPTIONS.map((option) => `-J${option}`);
+  const jdb = spawnInteractive(findJdkTool('jdb') ?? 'jdb', [...options, '-connect', jdbConnector(port)]);
+  jdb.sendLine('suspend');
+  return (await jdb.waitFor(/All threads suspended|Unable to attach/)).endsWith('suspended');
 }
 
 function assertPortIsFree(port: number): Promise<void> {

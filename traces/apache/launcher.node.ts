@@ -7,7 +7,7 @@ import { spawnInteractive } from '#tests/processes/interactive-process.node.js';
 import { type Launcher, PATIENCE_MS } from '../run/real-stage.node.js';
 import type { Scenario } from '../scenario.js';
 
-export interface Debugger extends Pick<Launcher, 'record'> {
+export interface Debugger extends Pick<Launcher, 'record' | 'pause'> {
   /** @returns the `-agentlib` option for a process that is about to start */
   agentOption(process: string): Promise<string>;
 }
@@ -25,9 +25,10 @@ const PROPERTIES = {
 
 const INVOKE_MBEANS = fileURLToPath(new URL('./InvokeMBeans.java', import.meta.url));
 
-export function apacheLauncher({ properties }: Scenario, { agentOption, record }: Debugger): Launcher {
+export function apacheLauncher({ properties }: Scenario, { agentOption, record, pause }: Debugger): Launcher {
   return {
     record,
+    pause,
     async invokeMBeans(pid, operation) {
       // By default, the attach gives up after ten seconds.
       const args = ['-Dsun.tools.attach.attachTimeout=300000', INVOKE_MBEANS, String(pid), operation];

@@ -28,6 +28,7 @@ export async function traceApache(scenario: Scenario, options: TraceOptions): Pr
   await using tracer = new Tracer(options.jitter ? onDelayedHit : onHit);
   const launcher = apacheLauncher(scenario, {
     agentOption: (process) => tracer.agentOption(process),
+    pause: (process) => tracer.suspend(process),
     async record() {
       for (const [index, step] of steps.entries())
         if (step.apache) await tracer.addProbe(index, step.apache, pathsOf(step));

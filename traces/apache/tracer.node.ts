@@ -52,6 +52,11 @@ export class Tracer implements AsyncDisposable {
     await this.ask('probe', String(id), at, calls, ...paths);
   }
 
+  /** Suspends all threads of a JVM for good. */
+  async suspend(process: string): Promise<void> {
+    await this.ask('suspend', process);
+  }
+
   resume({ id }: Hit): void {
     this.send('resume', String(id));
   }

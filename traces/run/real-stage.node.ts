@@ -6,7 +6,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { eventually } from '#tests/harness/eventually.node.js';
-import { EnsembleUnderTest, pauseProcess } from '#tests/processes/ensemble-under-test.node.js';
+import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import type { InteractiveProcess } from '#tests/processes/interactive-process.node.js';
 import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 import type { Scenario } from '../scenario.js';
@@ -22,6 +22,8 @@ export interface Launcher {
   startRecipeClient(name: string, args: readonly string[]): Promise<InteractiveProcess>;
   /** Called by `Stage.record`, with the names of the running processes. */
   record(running: readonly string[]): Promise<void>;
+  /** Suspends all threads of a server. Windows has no SIGSTOP, so that is left to whatever traces the server. */
+  pause(name: string): Promise<void>;
 }
 
 export interface ServerProcess extends AsyncDisposable {
@@ -128,9 +130,8 @@ export class RealStage implements Stage, AsyncDisposable {
     await victim?.[Symbol.asyncDispose]();
   }
 
-  async pause(id: number): Promise<void> {
-    const { pid } = this.running.get(nameOf(id)) as ServerProcess;
-    await pauseProcess(pid);
+  pause(id: number): Promise<void> {
+    return this.launcher.pause(nameOf(id));
   }
 
   async connect(id: number, options: ClientOptions = {}): Promise<Client> {

@@ -10,9 +10,9 @@ export interface Stage {
   untilServing(...ids: readonly number[]): Promise<void>;
   /** Starts all servers but the joining ones, and waits until they serve. The voter with the highest ID leads. */
   startAll(): Promise<void>;
-  /** Kills a server or a client with SIGKILL. */
+  /** Kills a server or a client, which gets no chance to clean up. */
   kill(process: number | string): Promise<void>;
-  /** Suspends a server with SIGSTOP until it is killed. */
+  /** Suspends a server until it is killed. Its connections stay open. */
   pause(id: number): Promise<void>;
 
   /** Starts the implementation's own shell, and waits until it has a session on the server. */

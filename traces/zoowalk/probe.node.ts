@@ -1,5 +1,5 @@
 /** The function that instrument.node.ts inserts calls to. It runs in the traced Zoowalk processes. */
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, unlinkSync } from 'node:fs';
 import type { RawValue } from '../run/readings.js';
 
 /** One line of the log. */
@@ -10,7 +10,20 @@ export interface Call {
   readonly values: readonly RawValue[];
 }
 
-const { ZOOWALK_TRACE_PROCESS: on = '', ZOOWALK_TRACE_LOG: log = '' } = process.env;
+const {
+  ZOOWALK_TRACE_PROCESS: on = '',
+  ZOOWALK_TRACE_LOG: log = '',
+  ZOOWALK_TRACE_PAUSE: pauseFile = '',
+} = process.env;
+
+const PAUSE_POLL_MS = 50;
+
+// `Stage.pause` creates the file. The process confirms by removing it, and then blocks its only thread.
+setInterval(() => {
+  if (!existsSync(pauseFile)) return;
+  unlinkSync(pauseFile);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+}, PAUSE_POLL_MS).unref();
 
 /** The bundler renames a class that refers to itself, or that has the name of another. */
 const BUNDLER_AFFIXES = /^_|\d+$/g;

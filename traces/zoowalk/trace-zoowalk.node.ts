@@ -1,8 +1,9 @@
 /** Runs a scenario on Zoowalk's own servers and shell, with probes. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { spawnInteractive } from '#tests/processes/interactive-process.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 import type { ZoowalkObservation } from '../recording.js';
@@ -53,9 +54,18 @@ function zoowalkLauncher({ properties = {}, steps }: Scenario, program: string, 
   const JVMFLAGS = Object.entries(properties)
     .map(([key, value]) => `-D${key}=${value}`)
     .join(' ');
-  const envOf = (name: string): Record<string, string> => ({ ZOOWALK_TRACE_PROCESS: name, ZOOWALK_TRACE_LOG: log });
+  const pauseFileOf = (name: string): string => join(dirname(log), `${name}.pause`);
+  const envOf = (name: string): Record<string, string> => ({
+    ZOOWALK_TRACE_PROCESS: name,
+    ZOOWALK_TRACE_LOG: log,
+    ZOOWALK_TRACE_PAUSE: pauseFileOf(name),
+  });
   return {
     record: async () => writeFileSync(log, ''),
+    async pause(name) {
+      writeFileSync(pauseFileOf(name), '');
+      await eventually(`${name} is paused`, () => !existsSync(pauseFileOf(name)));
+    },
     startServer: (name, files) =>
       startZoowalkProcess({
         ...files,
