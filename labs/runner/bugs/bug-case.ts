@@ -10,8 +10,12 @@ export interface BugCase {
   readonly title: string;
   /** The bug report, written by users who know nothing about the internals. */
   readonly ticket: string;
-  /** Invariants of other checks that the bug also violates, quoted exactly. */
-  readonly alsoViolated?: readonly string[];
+  /** The invariants of the lab's checks that the bug violates, quoted exactly. */
+  readonly violated: readonly string[];
+  /** An invariant that the bug violates and no check names. It is offered among the lab's. */
+  readonly ownInvariant?: string;
+  /** The invariants that hold although a check that names them fails, because it sees another symptom of the bug. */
+  readonly holding?: readonly string[];
   /** Each leads closer from the failing run to the faulty line. */
   readonly hints: readonly string[];
   /** The root cause, and where the bug has occurred in practice. */

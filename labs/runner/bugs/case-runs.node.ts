@@ -28,21 +28,29 @@ export const runCase = (
     runnerOptions,
   );
 
-/** The lab's invariants, and those that the bug violates. They are read from the checks without running any. */
-export async function invariantsOfCase({
-  lab,
-  answer,
-  bug,
-}: LoadedCase): Promise<{ readonly all: readonly string[]; readonly violated: readonly string[] }> {
+export interface CaseInvariants {
+  /** The choices that the learner is offered. */
+  readonly all: readonly string[];
+  readonly violated: readonly string[];
+  /** The checks that the choices come from. */
+  readonly checkIds: readonly string[];
+}
+
+/** Reads the invariants from the lab's checks, without running any. */
+export async function invariantsOfCase({ lab, bug }: LoadedCase): Promise<CaseInvariants> {
   const infos = await loadCheckInfos(lab);
-  const invariantsOf = (predicate: (check: Check['text']) => boolean): string[] =>
-    infos.filter(predicate).map(({ invariant }) => invariant);
   // The invariants of a differential test or a search are too general to be an answer, and a budget is not about a bug.
-  const general = invariantsOf(({ layer }) => layer === 'comparison');
-  const all = new Set(invariantsOf(({ layer }) => layer === 'unit' || layer === 'simulation'));
+  const general = infos.filter(({ layer }) => layer === 'comparison').map(({ invariant }) => invariant);
+  const specific = infos.filter(
+    ({ layer, invariant }) => (layer === 'unit' || layer === 'simulation') && !general.includes(invariant),
+  );
+  const ofLab = [...new Set(specific.map(({ invariant }) => invariant))];
+  const own = bug.ownInvariant === undefined ? [] : [bug.ownInvariant];
   return {
-    all: [...all].filter((text) => !general.includes(text)),
-    violated: [...invariantsOf(({ id }) => id === answer.caughtBy), ...(bug.alsoViolated ?? [])],
+    // At either end, it would stand out.
+    all: ofLab.toSpliced(ofLab.length >> 1, 0, ...own),
+    violated: [...bug.violated, ...own],
+    checkIds: specific.map(({ id }) => id),
   };
 }
 
@@ -59,7 +67,7 @@ async function loadCheckInfos(lab: Lab): Promise<readonly Check['text'][]> {
   return infos;
 }
 
-async function runChecks(
+export async function runChecks(
   copy: Workspace,
   { lab }: Pick<LoadedCase, 'lab'>,
   text: string,

@@ -4,10 +4,11 @@
  */
 import { expect, test } from 'vitest';
 import { loadLabs, projectWorkspace } from '../project.node.js';
+import { baseAnswer } from '../verify/known-answers.node.js';
 import { invariantsOfCase } from './case-runs.node.js';
 import { loadCase } from './case-state.node.js';
 import { CASES } from './cases.js';
-import { changedLines, gradeLineGuess } from './wrong-lines.js';
+import { changedLines, gradeLineGuess, originalLine } from './wrong-lines.js';
 
 const labs = await loadLabs();
 const cases = CASES.map((_, index) => loadCase({ workspace: projectWorkspace, labs }, index + 1));
@@ -20,11 +21,16 @@ test.each(cases)('case $number, $bug.title: only the faulty lines are accepted',
   expect(gradeLineGuess(reference, wrong, 1)).toEqual({ kind: 'elsewhere', name: null });
 });
 
+test.each(cases)(
+  'case $number: a file that a learner got with its comments still has the faulty line',
+  ({ wrong, reference, answer, lab }) => {
+    const [line = 0] = changedLines(baseAnswer(projectWorkspace, lab), answer.text).at(-1) ?? [];
+    expect(gradeLineGuess(reference, wrong, originalLine(wrong, answer.text, line))).toEqual({ kind: 'right' });
+  },
+);
+
 test.each(cases)('case $number, $bug.title: no comment or unused name reveals the bug', ({ wrong, reference }) => {
-  expect(wrong).not.toContain('@lab');
-  const commentsOf = (text: string): string[] => text.match(/\/\/.*|\/\*[\s\S]*?\*\//g) ?? [];
-  const known = commentsOf(reference);
-  expect(commentsOf(wrong).filter((comment) => !known.includes(comment))).toEqual([]);
+  expect(wrong.match(/\/\/ .*|\/\*[\s\S]*?\*\//g)).toEqual([expect.stringMatching(/^\/\*\*[^.]*\.\n \*\/$/)]);
   expect(unusedNames(wrong)).toEqual(unusedNames(reference));
 });
 
@@ -33,7 +39,8 @@ test.each(cases)(
   async (loadedCase) => {
     expect(loadedCase.answer.caughtBy).toMatch(/^s\d+$/);
     const { all, violated } = await invariantsOfCase(loadedCase);
-    expect(all).toEqual(expect.arrayContaining([...violated]));
+    expect(violated).not.toEqual([]);
+    expect(all).toEqual(expect.arrayContaining([...violated, ...(loadedCase.bug.holding ?? [])]));
   },
 );
 

@@ -9,6 +9,7 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'Worker w1 briefly lost its connection and reconnected with a shorter session timeout: 3 seconds instead of 20. ' +
       'Then its machine lost power. The workers waiting for its lock had to wait 20 seconds, not 3.',
+    violated: ['An element expires up to one interval late, never early.'],
     hints: [
       'When did the server last receive a packet from the client, and what was the negotiated timeout at that point? When should the session have expired?',
       'The file tracks an expiry time for each session. Find the code that updates it when a packet arrives.',
@@ -25,6 +26,7 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'We run four servers, two in each of two rooms. On Sunday the link between the rooms was down for a minute, and we were proud that both rooms kept working. ' +
       'On Monday, half of the payouts from that minute were gone.',
+    violated: ['Any two quorums intersect, so there are never two leaders.'],
     hints: [
       'Which servers are leaders at the end of the run, and which servers elected each of them?',
       'The file decides whether a set of servers is a quorum. How many out of four does it require?',
@@ -41,9 +43,10 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'Our dashboard watches /payout and everything below it. Occasionally it shows a change to /payout-archive. ' +
       'That node belongs to another team, and we have never watched it.',
-    alsoViolated: [
-      'A change triggers exactly the watches that match it.',
+    violated: ['A change triggers exactly the watches that match it.'],
+    holding: [
       'The two tables are consistent, and a removed watch leaves no entry behind.',
+      'A client receives events in the order of the changes, with none lost or duplicated.',
     ],
     hints: [
       'Which paths is the client watching? Which path was the unexpected event for?',
@@ -61,6 +64,7 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'No worker holds the lock on /payout, yet none acquires it. Three workers are queued, and the first, w2, reports that it is waiting. ' +
       'Restarting w2 unblocks everything. It happens on days when the network is unreliable.',
+    violated: ['At most one contender holds the lock at a time, and none waits forever.'],
     hints: [
       'Compare the nodes that w2 created with the replies it received. Which reply was lost?',
       'When a reply is lost, the server may still have executed the request. What does the file do next?',
@@ -77,7 +81,9 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'Since noon, w3 cannot write to its own node. The permissions were not changed: we checked, and they look the same as always. ' +
       'The same thing happened to another node right after we checked it.',
-    alsoViolated: ["An entry must name a valid identity; auth stands for the client's authenticated identities."],
+    violated: [],
+    ownInvariant: "A node's ACL changes only when a client sets it.",
+    holding: ["A single entry of the node's own ACL must both grant the permission and match the client."],
     hints: [
       'Take the node that the failure names. Which requests touched it since it last behaved correctly? One of them was only a read.',
       'A client without ADMIN permission sees the ACL with its password hashes masked. Which list gets masked?',
@@ -94,7 +100,10 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'We purge old files every night. Last night the machine crashed in the middle of the purge. We restored a snapshot that was still ' +
       'on disk, and the server started without errors, but two hours of data are missing.',
-    alsoViolated: ['Recovery can rely on the retained snapshots.'],
+    violated: [
+      'At all times, every snapshot in the directory is followed by all later logs.',
+      'Recovery finds every acknowledged write.',
+    ],
     hints: [
       'A snapshot is only usable together with all the logs that follow it. Which files remain at the end of the run, and which one is missing?',
       'Every deleted file was eligible for deletion. What is left if only some of them have been deleted?',
@@ -111,7 +120,10 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'Workers generate each payout ID from their clock and their worker ID. Today two payouts got the same ID. ' +
       'They came from different workers, one of which had just started. We are told that its clock was wrong.',
-    alsoViolated: ['The IDs between the old and the new high-water mark belong only to the client that advanced it.'],
+    violated: [
+      'The IDs between the old and the new high-water mark belong only to the client that advanced it.',
+      'No ID is allocated twice, regardless of clock jumps and worker failures.',
+    ],
     hints: [
       'Two workers held the same worker ID, one after the other. How does the second learn which timestamps the first has used?',
       'The node stores the timestamp up to which IDs are reserved. Compare the value read from it with the value written back.',
@@ -128,7 +140,10 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'Under load, connections drop on both the client and the server side. The logs say: "Unreasonable length of a frame: -606348325 bytes". ' +
       'It is always the same number. We captured the traffic, and no packet contains it.',
-    alsoViolated: ['Unread bytes are preserved, even after the memory of their chunk is reused.'],
+    violated: [
+      'Every frame is delivered exactly once and in order, wherever the network splits the stream.',
+      'Unread bytes are preserved, even after the memory of their chunk is reused.',
+    ],
     hints: [
       'Write -606348325 as four bytes. It looks like neither a length nor a string.',
       "The network reuses a chunk's memory as soon as it has delivered the chunk. The simulator fills it with 0xdb right away to expose this.",
@@ -145,6 +160,7 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'w1 watches the settings in /payout, but it has not seen any update since last night. It is connected, it can read and write, and it logs ' +
       'no errors. Its network was unstable for a second or two. Other workers that lost their connection once are fine.',
+    violated: ['A change made between two connections still fires its watch.'],
     hints: [
       'How many times does w1 connect? Compare what it sends right after each handshake.',
       'After reconnecting, the client re-registers its watches. What does the file do if the connection drops again before that request gets a reply?',
@@ -161,6 +177,7 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'The leader was partitioned away just as we started a fifth server. That server should have helped elect a new leader. Instead it tried to follow the old ' +
       'one, failed, started an election, and then tried to follow it again.',
+    violated: ['A server never follows a leader that is gone.'],
     hints: [
       'Which servers send notifications to the fifth server, and what do they say? Which server sends none?',
       'Followers take a while to detect that their leader is gone. Until then, they keep reporting that they follow it.',
@@ -177,7 +194,11 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'The same requests in the same order give different results, depending on whether the program waits for each reply or sends ' +
       'them all at once. It only happens when nodes are deleted and recreated.',
-    alsoViolated: ['A record is kept until its transaction is applied, and no longer.'],
+    violated: [
+      'A request is validated against the state after all earlier transactions.',
+      'A record is kept until its transaction is applied, and no longer.',
+    ],
+    holding: ['A multi is atomic: either all its steps take effect or none does.'],
     hints: [
       'Changes that are prepared but not yet applied to the tree are kept as records, and the next request is validated against them. Pipelining creates many. When are they removed?',
       'A node can have several records, and only the newest is looked up by path. How does the file decide whether that one is still needed?',
@@ -194,7 +215,10 @@ export const CASES: readonly BugCase[] = [
     ticket:
       'The power failed twice that night, the second time just as the servers were restarting. In the morning, payouts that we had confirmed ' +
       'to our customers were gone. They are missing on all three servers, and no log shows an error.',
-    alsoViolated: ['All servers have the same transactions in the same order.'],
+    violated: [
+      "A learner's current epoch never claims more history than is durable on its disk.",
+      'A transaction that one server applies is applied by all.',
+    ],
     hints: [
       'The run ends when one server loses power. What is on its disk at that moment, and what will it claim in the next election?',
       "A server that joins a new leader persists two things: the leader's history and the leader's epoch. The next election compares both.",

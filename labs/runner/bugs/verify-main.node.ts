@@ -1,12 +1,12 @@
 /**
  * The entry point of `npm run bugs:verify`, which proves that every bug case can be reproduced (`npm run bugs:verify --
  * 3 7` selects cases). The buggy file must fail with its wrong answer's message and a diagram, and the correct file
- * must pass the same run.
+ * must pass the same run. The case must also decide on the invariant of every other check that the bug fails.
  */
 
 import { copyWorkspace, loadLabs, projectWorkspace } from '../project.node.js';
 import { bundleChecks } from '../verify/check-bundle.node.js';
-import { invariantsOfCase, runCase } from './case-runs.node.js';
+import { invariantsOfCase, runCase, runChecks } from './case-runs.node.js';
 import { type LoadedCase, loadCase } from './case-state.node.js';
 import { CASES } from './cases.js';
 
@@ -27,9 +27,18 @@ async function verifyCase(loadedCase: LoadedCase): Promise<string | null> {
   if (failure.diagram.length === 0) return 'the run has no diagram';
   const right = await runCheck(loadedCase.reference, [failure.seed as number]);
   if (right?.state !== 'passed') return `the correct file also fails with seed ${failure.seed}`;
-  const { all, violated } = await invariantsOfCase(loadedCase);
-  const unknown = violated.find((invariant) => !all.includes(invariant));
-  return unknown === undefined ? null : `the invariant "${unknown}" is not among the choices`;
+  const { violated, checkIds } = await invariantsOfCase(loadedCase);
+  const { checks } = await runChecks(
+    copy,
+    loadedCase,
+    loadedCase.wrong,
+    { only: checkIds, keepGoing: true },
+    { program },
+  );
+  const decided = [...violated, ...(loadedCase.bug.holding ?? [])];
+  const undecided = checks.find(({ state, invariant }) => state === 'failed' && !decided.includes(invariant));
+  if (undecided === undefined) return null;
+  return `${undecided.id} fails too. Add its invariant to \`violated\` or \`holding\`: ${undecided.invariant}`;
 }
 
 const selected = process.argv.slice(2).map(Number);

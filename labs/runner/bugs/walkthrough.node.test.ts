@@ -39,10 +39,10 @@ test('the walkthrough of case 1 matches the actual output', async () => {
   );
   expect(await commands.guessInvariant(context, loadedCase, 1)).toBe(fenceAfter('    npm run bug 1 invariant 1'));
   expect(commands.guessLine(context, loadedCase, 2)).toContain('No, the bug is not on this line.');
-  expect(commands.guessLine(context, loadedCase, 70)).toContain('No, the bug is not in remove.');
-  expect(commands.guessLine(context, loadedCase, 48)).toContain('the bug is in update, further down.');
+  expect(commands.guessLine(context, loadedCase, 36)).toContain('No, the bug is not in remove.');
+  expect(commands.guessLine(context, loadedCase, 20)).toContain('the bug is in update, further down.');
   expect(() => commands.showExplanation(context, loadedCase)).toThrow('give-up');
-  expect(commands.guessLine(context, loadedCase, 58)).toBe(fenceAfter('    npm run bug 1 line 58'));
+  expect(commands.guessLine(context, loadedCase, 24)).toBe(fenceAfter('    npm run bug 1 line 24'));
 
   expect(commands.listCases(context)).toMatch(/✓ {2}1 .* found/);
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changedLines, gradeLineGuess, originalLine, withoutLabTags, withoutUnusedImports } from './wrong-lines.js';
+import { changedLines, gradeLineGuess, originalLine, withoutComments, withoutUnusedImports } from './wrong-lines.js';
 
 const REFERENCE = `/** A queue. */
 export class Queue {
@@ -25,10 +25,11 @@ export class Queue {
 }
 `;
 
-test('withoutLabTags removes only the lab tags', () => {
-  const tagged = `/**\n * What it does.\n *\n * @lab 11.2\n */\nfunction one() {}\n\n/** @lab 11.2 helper */\nfunction two() {}\n\n  /**\n   * @param a one\n   * @lab 11.3\n   */\n`;
-  expect(withoutLabTags(tagged)).toBe(
-    `/**\n * What it does.\n */\nfunction one() {}\n\nfunction two() {}\n\n  /**\n   * @param a one\n   */\n`,
+test("withoutComments leaves only the header's first sentence", () => {
+  const commented = `/**\n * A file. It must copy.\n */\nimport 'a';\n\n// ---\n
+/**\n * It must copy.\n * @lab 11.2\n */\nfunction one() {\n  // Copy.\n  get('http://a'); // Copy.\n}\n`;
+  expect(withoutComments(commented)).toBe(
+    `/**\n * A file.\n */\nimport 'a';\n\nfunction one() {\n  get('http://a');\n}\n`,
   );
 });
 

@@ -1,6 +1,7 @@
 /** Prepares the buggy file for the learner, and grades guesses at the faulty line. */
 import { structuredPatch } from 'diff';
 import ts from 'typescript';
+import { commentsOf, parse, splice } from '../generate/declarations.js';
 
 /** One-based and inclusive. */
 type LineRange = readonly [first: number, last: number];
@@ -14,9 +15,17 @@ export type LineVerdict =
   | { readonly kind: 'same function'; readonly name: string | null; readonly isBelow: boolean }
   | { readonly kind: 'elsewhere'; readonly name: string | null };
 
-/** Removes the lab tags, which would reveal where to look. */
-export const withoutLabTags = (text: string): string =>
-  text.replace(/^ *\/\*\* @lab [^\n]*\*\/\n/gm, '').replace(/(?:^ *\*\n)?^ *\* @lab [^\n]*\n/gm, '');
+/**
+ * Removes all comments but the header's first sentence. They say what the code must do, so next to the bug they would
+ * spell out the fix. Removing only those would reveal where to look.
+ */
+export const withoutComments = (text: string): string =>
+  commentsOf(parse('case.ts', text))
+    .reduceRight((result, { pos, end }) => {
+      if (pos === 0) return splice(result, pos, end, text.slice(pos, end).replace(/\.\s.*/s, '.\n */'));
+      return splice(result, text.slice(0, pos).search(/\n? *$/), end);
+    }, text)
+    .replaceAll(/\n{3,}/g, '\n\n');
 
 /** Removes unused imports. An editor grays them out, which would reveal what is missing. */
 export const withoutUnusedImports = (text: string): string =>
@@ -31,11 +40,11 @@ export const withoutUnusedImports = (text: string): string =>
   );
 
 /**
- * @param wrong the file as the learner received it; like `reference`, without lab tags
+ * @param wrong the file as the learner received it; like `reference`, without comments
  * @param line a line of `wrong`
  */
 export function gradeLineGuess(reference: string, wrong: string, line: number): LineVerdict {
-  const source = ts.createSourceFile('wrong.ts', wrong, ts.ScriptTarget.Latest, true);
+  const source = parse('wrong.ts', wrong);
   const buggyLines = changedLines(reference, wrong)
     .flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, index) => first + index))
     .filter((buggyLine) => !isImport(source, buggyLine));
