@@ -133,6 +133,7 @@ export const PEER_COMPARISON: ComparisonSpec<MachineModule, Fixture, Step, Confi
     if (step.call === 'backoffMs') return backoffsMs(fixture, step);
     return callOne(fixture, step);
   },
+  observe: ({ mainLoop }) => ({ 'when the latest election started, in ms': mainLoop?.script.electionStartMs }),
   simplify: (step) => [
     ...simplifyToward<Step>({
       isEstablished: false,

@@ -9,6 +9,7 @@ import type { Election, Role } from '#08-cluster-startup/role.js';
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
+import { checkRandomBound } from '#runtime/random-bound.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { withDisplayName } from '../runner/report/format-value.js';
@@ -61,6 +62,8 @@ export class ScriptedPeer {
   /** The vote with which the running role was created; null if no role is running. */
   roleVote: Vote | null = null;
   isRoleStopping = false;
+  /** When the latest election started; null before the first. */
+  electionStartMs: number | null = null;
   /** Called just before an election starts or a role is created. */
   onStart: (what: 'an election' | 'a role') => void = () => {};
   private pendingElection: { resolve(vote: Vote | null): void; reject(error: unknown): void } | null = null;
@@ -79,9 +82,13 @@ export class ScriptedPeer {
     const { clock } = this.simulation.machine('server').world;
     const warn = (...parts: unknown[]): void => void this.warnings.push(parts);
     const log = { info: (): void => {}, warn, error: warn };
+    const integer = (bound: number): number => {
+      checkRandomBound(bound);
+      return random?.integer(bound) ?? bound - 1;
+    };
     const factoryFor = (state: PeerState) => (vote: Vote) => this.createRole(state, vote);
     const deps: PeerStateDependencies = {
-      world: { clock, log, random: random ?? { integer: (below) => below - 1 } },
+      world: { clock, log, random: { integer } },
       id: serverId(1n),
       role: () => this.role,
       createElection: () => this.createElection(),
@@ -208,6 +215,7 @@ export class ScriptedPeer {
     return {
       lookForLeader: () => {
         this.onStart('an election');
+        this.electionStartMs = this.simulation.nowMs;
         this.recordEvent(`election ${number} starts`);
         if (election.isShutDown) return Promise.resolve(null);
         if (this.designatedLeader !== null) {

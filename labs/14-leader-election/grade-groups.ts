@@ -1,6 +1,7 @@
 /** Builds the group configurations for the checks of lab 14. */
 import type { GroupConfig } from '#14-leader-election/quorums.js';
 import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
 export interface GroupSpec {
@@ -30,6 +31,20 @@ export function configOf({ voters, observers = [], groups = [], weights = {} }: 
     ...linesOf({ voters, groups, weights }),
   ];
   return withDisplayName(config, `<${parts.join('; ')}>`);
+}
+
+/** Far more than any polynomial algorithm needs for a few dozen servers. */
+const MAX_LOOKUPS = 5_000_000;
+
+/** Fails an answer that tries subsets of the servers, long before it would be stopped as hanging. */
+export function withLookupLimit(attempt: Attempt, config: GroupConfig): GroupConfig {
+  const roleOf = config.roles.get.bind(config.roles);
+  let lookups = 0;
+  config.roles.get = (id) => {
+    if (++lookups > MAX_LOOKUPS) attempt.fail('it does not try every subset', `over ${MAX_LOOKUPS} lookups of a role`);
+    return roleOf(id);
+  };
+  return config;
 }
 
 /** The group and weight lines for zoo.cfg. */

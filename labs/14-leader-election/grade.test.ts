@@ -11,7 +11,7 @@ import {
 import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { QUORUM_COMPARISON } from './grade-calls.js';
 import { crash, expectLeaderAmong, partition, partitionRepeatedly, settle, startEnsemble } from './grade-ensemble.js';
-import { configOf, type GroupSpec, ids, sid } from './grade-groups.js';
+import { configOf, type GroupSpec, ids, sid, withLookupLimit } from './grade-groups.js';
 import { SITUATIONS } from './grade-situations.js';
 
 const QUORUM_INTERSECTION = 'Any two quorums intersect, so there are never two leaders.';
@@ -69,10 +69,7 @@ function configCheck(name: string, key: string | RegExp | null, spec: GroupSpec)
 configCheck('a valid configuration has no error', null, {
   voters: [1, 2, 3, 4],
   observers: [5, 6],
-  groups: [
-    [1, 2, 6],
-    [3, 4],
-  ],
+  groups: [[1, 2, 6], [3, 4], []],
   weights: { 1: 2, 2: 0, 5: 0 },
 });
 configCheck('a participant in no group is an error', 'server.3', { voters: [1, 2, 3], groups: [[1, 2]] });
@@ -115,6 +112,7 @@ unit({ gap: '14.4', name: 'a group quorum needs more than half of the weight', i
   attempt.equal(hasQuorumInGroup(ids(2, 3), [...ids(1, 2, 3)], heavy), false);
   const weightless = configOf({ voters: [1, 2, 3], groups: [[1], [2, 3]], weights: { 2: 0, 3: 0 } });
   attempt.equal(hasQuorumInGroup(ids(2, 3), [...ids(2, 3)], weightless), false);
+  attempt.equal(hasQuorumInGroup(ids(1), [], configOf({ voters: [1], groups: [[1], []] })), false);
 });
 
 unit({ gap: '14.4', name: 'servers of other groups do not count', invariant: BY_WEIGHT }, (attempt) => {
@@ -134,10 +132,7 @@ unit({ gap: '14.5', name: 'two of three groups are a quorum, but one is not', in
   const withObservers = configOf({
     voters: [1, 2, 3],
     observers: [4, 5],
-    groups: [
-      [1, 2, 3],
-      [4, 5],
-    ],
+    groups: [[1, 2, 3], [4, 5], []],
   });
   attempt.equal(isQuorum(ids(1, 2), withObservers), true);
 });
@@ -150,16 +145,19 @@ unit(
     const tolerated = attempt.function('failuresTolerated', failuresTolerated);
     attempt.equal(tolerated(configOf({ voters: [1, 2, 3], groups: [[1, 2, 3]] })), 1);
     attempt.equal(tolerated(configOf({ voters: [1, 2, 3, 4, 5], groups: [[1, 2, 3, 4, 5]] })), 2);
-    attempt.equal(tolerated(configOf({ voters: [1], groups: [[1]] })), 0);
+    attempt.equal(tolerated(configOf({ voters: [1], groups: [[1], []] })), 0);
     const two = configOf({ voters: [1, 2, 3, 4, 5, 6], groups: THREE_BY_THREE.slice(0, 2) });
     attempt.equal(tolerated(two), 1);
   },
 );
 
-unit({ gap: '14.6', name: 'a large group does not make up for a small one', invariant: AVAILABILITY }, (attempt) => {
-  const voters = Array.from({ length: 22 }, (_, index) => index + 1);
-  const config = configOf({ voters, groups: [voters.slice(0, 3), voters.slice(3)] });
-  attempt.equal(attempt.function('failuresTolerated', failuresTolerated)(config), 1);
+unit({ gap: '14.6', name: 'an ensemble can have dozens of servers', invariant: AVAILABILITY }, (attempt) => {
+  const voters = Array.from({ length: 45 }, (_, index) => index + 1);
+  const tolerated = (groups: readonly number[][]): number =>
+    attempt.function('failuresTolerated', failuresTolerated)(withLookupLimit(attempt, configOf({ voters, groups })));
+  attempt.equal(tolerated([voters.slice(0, 7), voters.slice(7)]), 3);
+  attempt.equal(tolerated([voters]), 22);
+  attempt.equal(tolerated(voters.map((id) => [id])), 22);
 });
 
 // ---------------------------------------------------------------------------------------- simulated ensembles

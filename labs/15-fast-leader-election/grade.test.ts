@@ -50,6 +50,9 @@ unit(
     const empty = { ...candidate(1, 1, 5), peerEpoch: 2n };
     attempt.equal(isBetter(empty, candidate(3, 1, 99), three), true);
     attempt.equal(isBetter(candidate(3, 1, 99), empty, three), false);
+    // These epochs are the same as a `number`.
+    const late = { ...candidate(3, 1, 99), peerEpoch: 2n ** 60n };
+    attempt.equal(isBetter({ ...empty, peerEpoch: late.peerEpoch + 1n }, late, three), true);
   },
 );
 

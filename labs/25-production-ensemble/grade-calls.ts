@@ -42,10 +42,17 @@ const CALLS = [...Object.keys(GAPS), 'propose', 'designatedLeader'] as (keyof ty
 
 /** 9 and 10 are in a different order as strings. */
 const SERVERS = [1, 2, 3, 4, 9, 10];
+/** In this epoch, a conversion to `number` rounds the counter. */
+const LATE_EPOCH = 1_000_000_000;
 /** In ascending order, which is not that of their counters or their digits. */
-const ZXIDS = [inEpoch(1, 9), inEpoch(1, 10), inEpoch(2, 0), inEpoch(2, 1), inEpoch(3, 2), inEpoch(10, 1)];
-/** Moves a zxid to an epoch in which a conversion to `number` rounds its counter. */
-const LARGE_EPOCH_OFFSET = 1_000_000_000n << 32n;
+const ZXIDS = [
+  inEpoch(1, 9),
+  inEpoch(1, 10),
+  inEpoch(2, 0),
+  inEpoch(2, 1),
+  inEpoch(10, 1),
+  ...[1, 2, 3].map((counter) => inEpoch(LATE_EPOCH, counter)),
+];
 const LAYOUTS: readonly Layout[] = [
   { voters: [1, 2, 3] },
   { voters: [3, 9, 10] },
@@ -63,9 +70,9 @@ const EQUIVALENT_LINES = ['zoo#|inner#', 'inner#|zoo#', 'zoo#:2888:3999|inner#',
 const LINES = [...EQUIVALENT_LINES, 'zoo#', 'zoo#', 'zoo#:2999:3888', 'inner#', 'zoo#|inner#:2999:3888'];
 
 /** The version and layout of the committed configuration, then of the one in the store's proposal, if any. */
-type Start = readonly (readonly [version: number, layout: number])[];
+type Start = readonly (readonly [version: bigint, layout: number])[];
 const STARTS: readonly Start[] = [
-  [[0, 0]],
+  [[0n, 0]],
   ...LAYOUTS.map((_, index): Start => [[inEpoch(1, 9), index]]),
   ...LAYOUTS.map(
     (_, index): Start => [
@@ -77,21 +84,20 @@ const STARTS: readonly Start[] = [
 
 interface Step {
   readonly call: keyof typeof GAPS;
-  readonly version: number;
+  readonly version: bigint;
   readonly layout: Layout;
   readonly otherLayout: Layout;
   /** The servers passed to the call, each with its last zxid. */
-  readonly servers: readonly (readonly [id: number, last: number])[];
-  readonly hasLargeZxids: boolean;
+  readonly servers: readonly (readonly [id: number, last: bigint])[];
   /** Selects one of the committed configuration's voters. */
   readonly leaderIndex: number;
-  readonly expectedVersion: number | 'committed';
+  readonly expectedVersion: bigint | 'committed';
   readonly isInvalid: boolean;
   readonly isDiskFull: boolean;
   readonly listChange: ListChange | null;
 }
 
-function generate(random: SeededRandom, index: number): Step {
+function generate(random: SeededRandom): Step {
   const call = oneOf(random, CALLS);
   const randomLayout = (): Layout => ({ ...oneOf(random, LAYOUTS), line: oneOf(random, LINES) });
   const zxids = [oneOf(random, ZXIDS), oneOf(random, ZXIDS)];
@@ -102,14 +108,13 @@ function generate(random: SeededRandom, index: number): Step {
     layout: randomLayout(),
     otherLayout: randomLayout(),
     servers: random.integer(2) === 0 ? servers : servers.reverse(),
-    hasLargeZxids: index % 2 === 1,
     leaderIndex: random.integer(SERVERS.length),
     expectedVersion: oneOf<Step['expectedVersion']>(random, [
-      -1,
-      -1,
+      -1n,
+      -1n,
       'committed',
       'committed',
-      0,
+      oneOf(random, [0n, 0n, -2n]),
       oneOf(random, ZXIDS),
     ]),
     isInvalid: random.integer(6) === 0,
@@ -123,7 +128,7 @@ class Fixture {
   private readonly module: MembershipModule;
   private readonly attempt: Attempt;
   /** A version identifies a configuration, so its first layout is final. */
-  private readonly layouts = new Map<number, Layout>();
+  private readonly layouts = new Map<bigint, Layout>();
 
   constructor(module: MembershipModule, attempt: Attempt, start: Start) {
     this.module = module;
@@ -135,7 +140,7 @@ class Fixture {
   }
 
   /** Returns a new object each time, as parsing a message does. */
-  private configuration(version: number, layout: Layout): QuorumVerifier {
+  private configuration(version: bigint, layout: Layout): QuorumVerifier {
     if (!this.layouts.has(version)) this.layouts.set(version, layout);
     return buildConfiguration(version, this.layouts.get(version) ?? layout);
   }
@@ -170,22 +175,20 @@ class Fixture {
 
   validateReconfig({ expectedVersion, layout, servers, isInvalid }: Step): string {
     const { version, proposed } = this.server.membership;
-    const expected = expectedVersion === 'committed' ? Number(version) : expectedVersion;
+    const expected = expectedVersion === 'committed' ? version : expectedVersion;
     const synced = [...new Set([1, ...servers.map(([id]) => id)])];
-    const requested = buildConfiguration(inEpoch(11, 1), layout);
-    if (expected === 0 && proposed === null) reach(SITUATIONS.versionZero);
-    if (isInvalid && (proposed !== null || ![-1, Number(version)].includes(expected))) reach(SITUATIONS.severalErrors);
+    const requested = buildConfiguration(inEpoch(LATE_EPOCH, 4), layout);
+    if (expected === 0n && proposed === null) reach(SITUATIONS.versionZero);
+    if (isInvalid && (proposed !== null || ![-1n, version].includes(expected))) reach(SITUATIONS.severalErrors);
     this.server.store.isFull = false;
     return this.server.validateReconfig(expected, synced, isInvalid ? null : requested);
   }
 
-  designatedLeader({ leaderIndex, servers, hasLargeZxids }: Step): number {
+  designatedLeader({ leaderIndex, servers }: Step): number {
     const { committed, proposed } = this.server.membership;
     const voters = [...committed.votingMembers.keys()].filter((id) => committed.weightOf(id) > 0);
     const leader = Number(voters[leaderIndex % voters.length]);
-    const followers = servers
-      .filter(([id]) => id !== leader)
-      .map(([id, last]) => [id, BigInt(last) + (hasLargeZxids ? LARGE_EPOCH_OFFSET : 0n)] as const);
+    const followers = servers.filter(([id]) => id !== leader);
     const designated = this.server.designatedLeader(leader, followers);
     if (proposed === null) return designated;
     const hasWeight = (id: number): boolean => proposed.weightOf(sid(id)) > 0;
@@ -200,7 +203,8 @@ class Fixture {
   }
 
   hasSameQuorumAddresses({ layout, otherLayout, leaderIndex }: Step): boolean {
-    const id = layout.voters[leaderIndex % layout.voters.length] as number;
+    const members = [...layout.voters, ...(layout.observers ?? [])];
+    const id = members[leaderIndex % members.length] as number;
     const [previous, after] = [buildConfiguration(1, otherLayout), buildConfiguration(2, layout)];
     this.attempt.record(`hasSameQuorumAddresses(${id}, ${describe(previous)}, ${describe(after)})`);
     const isSame = this.module.hasSameQuorumAddresses(sid(id), previous, after);
@@ -236,7 +240,6 @@ export const MEMBERSHIP_COMPARISON: ComparisonSpec<MembershipModule, Fixture, St
   simplify: simplifyToward<Step>({
     isDiskFull: false,
     isInvalid: false,
-    hasLargeZxids: false,
     layout: { voters: [1, 2, 3] },
   }),
 };

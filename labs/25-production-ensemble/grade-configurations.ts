@@ -9,7 +9,7 @@ export const sid = (id: number): ServerId => serverId(BigInt(id));
 export const ids = (...numbers: readonly number[]): Set<ServerId> => new Set(numbers.map(sid));
 
 /** A zxid or a configuration version. */
-export const inEpoch = (epoch: number, counter: number): number => epoch * 2 ** 32 + counter;
+export const inEpoch = (epoch: number, counter: number): bigint => (BigInt(epoch) << 32n) + BigInt(counter);
 
 /** Writes `2.3` for the third zxid of epoch 2. */
 export const formatZxid = (value: number | bigint): string =>
@@ -38,7 +38,7 @@ export interface Layout {
   readonly line?: string;
 }
 
-export function buildConfiguration(version: number, layout: Layout): QuorumVerifier {
+export function buildConfiguration(version: number | bigint, layout: Layout): QuorumVerifier {
   const { voters, observers = [], groups, weights = {}, line = 'zoo#' } = layout;
   const servers = [...voters, ...observers].map((id) =>
     server(id, line.replaceAll('#', String(id)), voters.includes(id) ? 'participant' : 'observer'),
@@ -56,7 +56,7 @@ export const configuration = (version: number, voters: readonly number[]): Quoru
 
 export function nameOf(verifier: QuorumVerifier | null): string {
   if (verifier === null) return 'none';
-  return `v${formatZxid(Number(verifier.version))} {${[...verifier.votingMembers.keys()].join(' ')}}`;
+  return `v${formatZxid(verifier.version)} {${[...verifier.votingMembers.keys()].join(' ')}}`;
 }
 
 /** Like `nameOf`, with everything that differs from a plain majority at the default addresses. */

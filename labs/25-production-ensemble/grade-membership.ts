@@ -15,6 +15,8 @@ type Configurations = Pick<Membership, 'committed' | 'proposed'>;
 export const formatState = ({ committed, proposed }: Configurations): string =>
   `committed ${nameOf(committed)}, proposed ${nameOf(proposed)}`;
 
+const INVALID_REQUEST = new KeeperException(ErrorCode.BadArguments, undefined, 'the request is invalid');
+
 export class MemoryStore implements ConfigurationStore {
   committed: QuorumVerifier;
   proposed: QuorumVerifier | null;
@@ -113,13 +115,17 @@ export class MembershipUnderTest {
   }
 
   /** @param requested null if the client's request is invalid */
-  validateReconfig(expectedVersion: number, synced: readonly number[], requested: QuorumVerifier | null): string {
+  validateReconfig(
+    expectedVersion: number | bigint,
+    synced: readonly number[],
+    requested: QuorumVerifier | null,
+  ): string {
     const request = requested === null ? 'an invalid request' : describe(requested);
     this.attempt.record(
       `validateReconfig(version ${formatZxid(expectedVersion)}, synced ${synced.join(', ')}, ${request})`,
     );
     const build = (base: QuorumVerifier): QuorumVerifier => {
-      if (requested === null) throw KeeperException.of(ErrorCode.BadArguments);
+      if (requested === null) throw INVALID_REQUEST;
       this.attempt.equal(nameOf(base), nameOf(this.membership.committed), 'the argument of build');
       return requested;
     };
@@ -140,6 +146,7 @@ export function outcomeOf(run: () => unknown): string {
   try {
     return String(run() ?? 'done');
   } catch (error) {
+    if (error === INVALID_REQUEST) return 'the error of build';
     if (error instanceof KeeperException) return errorCodeName(error.code);
     if (error instanceof DiskError) return 'DiskError';
     throw error;

@@ -1,4 +1,7 @@
 /** The checks of lab 25, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
+import { zxid } from '#06-network-protocol/ids.js';
+import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
+import { serverId } from '#14-leader-election/servers/server-id.js';
 import * as learners from '#25-production-ensemble/membership.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
@@ -121,6 +124,14 @@ unit(
       ]),
       4,
     );
+    attempt.equal(createMembership(attempt, configuration(2, [0, 2])).designatedLeader(1, [[0, 0]]), 0);
+    // These IDs are the same as a `number`.
+    const tied = [2n ** 53n, 2n ** 53n + 1n].map((id, index) => ({ ...server(4 + index), id: serverId(id) }));
+    const { membership } = createMembership(attempt, new QuorumMaj(tied, 2n));
+    for (const followers of [tied, tied.toReversed()]) {
+      const successor = membership.designatedLeader(sid(1), new Map(followers.map(({ id }) => [id, zxid(9n)])));
+      attempt.equal(successor, tied[1]?.id, 'the successor if both new servers have the same zxid');
+    }
   },
 );
 
@@ -146,6 +157,7 @@ unit({ gap: '25.6', name: 'a joining server cannot use another’s address', inv
     outcomeOf(() => learners.applyMembershipChange(servers, [], [server(4, address)]).length);
   attempt.equal(join('zoo2'), 'BadArguments', 'the result if server 4 has the address of server 2');
   attempt.equal(join('zoo9'), '4', 'the number of servers if server 4 has its own address');
+  attempt.equal(join('zoo9|zoo9:2999:3888'), '4', 'the number of servers if server 4 lists an address twice');
 });
 
 // ---------------------------------------------------------------------------------------- simulated ensembles

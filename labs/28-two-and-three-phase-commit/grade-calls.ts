@@ -45,11 +45,11 @@ const CONFIGURATIONS: readonly Config[] = [
   },
 ];
 
-/** The members of each transaction, the coordinator first. The names sort differently as text and as numbers. */
+/** The members of each transaction. A coordinator's name starts with `w`. The names sort differently as text and as numbers. */
 const TRANSACTIONS: Readonly<Record<string, readonly string[]>> = {
   'batch=9': MEMBERS,
   'batch=10': ['w2', 'ledger', 'bank1'],
-  'batch=1': ['w1', 'bank10', 'bank3', 'bank1', 'bank4', 'audit'],
+  'batch=1': ['bank10', 'bank3', 'w3', 'bank1', 'bank4', 'audit'],
 };
 
 interface Step {
@@ -57,7 +57,7 @@ interface Step {
   readonly action: Action;
   readonly transaction: string;
   readonly isFromCoordinator: boolean;
-  /** Selects the sender, if that is another participant. */
+  /** Selects the sender, if that is another participant, or the entry that a crash leaves after a decision. */
   readonly peer: number;
   readonly canCommit: boolean;
   /** How many pending writes complete afterward. */
@@ -97,12 +97,18 @@ async function perform(participant: MonitoredParticipant, step: Step): Promise<v
   const members = TRANSACTIONS[transaction] as readonly string[];
   if (action === 'disk') return participant.completeWrites();
   if (action === 'wait') return participant.advanceTime(step.waitMs);
-  if (action === 'crash') return participant.crashAndRestart();
+  if (action === 'crash') {
+    const kind = (['promise', 'commit', 'abort'] as const)[step.peer];
+    if (kind)
+      participant.addEntryAfterDecision(kind === 'promise' ? { kind, transaction, members } : { kind, transaction });
+    return participant.crashAndRestart();
+  }
   if (action === 'prepare' && gap < '28.3')
     return participant.assumeYesVote(transaction, members, { isWaiting: gap === '28.2' });
   const message: CommitMessage =
     action === 'prepare' ? { kind: action, transaction, members } : { kind: action, transaction };
-  const [coordinator, ...peers] = members.filter((name) => name !== participant.harness.name) as [string, ...string[]];
+  const coordinator = members.find((name) => name.startsWith('w')) as string;
+  const peers = members.filter((name) => name !== coordinator && name !== participant.harness.name);
   const peer = peers[step.peer % peers.length] as string;
   const isFromCoordinator = action === 'prepare' || (action !== 'ask' && step.isFromCoordinator);
   if (participant.canReceive(message)) await participant.deliver(isFromCoordinator ? coordinator : peer, message);

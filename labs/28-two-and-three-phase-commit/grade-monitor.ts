@@ -70,9 +70,16 @@ export class MonitoredParticipant {
     await this.check(this.harness.advanceTime(ms));
   }
 
+  /** Recovery must ignore such an entry, even in an answer that never writes one. Does nothing before the decision. */
+  addEntryAfterDecision(entry: ParticipantEntry): void {
+    if (!this.rulesOf(entry.transaction).isDecided) return;
+    this.attempt.record(`the log gets a later ${entry.kind} entry for ${entry.transaction}`);
+    this.harness.durableEntries.push(entry);
+  }
+
   async crashAndRestart(): Promise<void> {
     const { harness } = this;
-    const committed = this.transactionsWith('commit');
+    const committed = this.transactionsWith('commit').filter((name) => this.rulesOf(name).state === 'commit');
     this.countRecoverySituations(committed);
     await harness.crashAndRestart();
     for (const rules of this.rules.values()) rules.onRestart(harness.nowMs);

@@ -41,7 +41,7 @@ export class TransactionRules {
     this.name = name;
   }
 
-  private get isDecided(): boolean {
+  get isDecided(): boolean {
     return this.state === 'commit' || this.state === 'abort';
   }
 

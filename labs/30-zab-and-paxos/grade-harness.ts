@@ -2,6 +2,7 @@
 import type { NodeDependencies } from '#28-two-and-three-phase-commit/protocol-node.js';
 import type { AcceptedProposal, PaxosEntry, PaxosMessage } from '#30-zab-and-paxos/paxos-messages.js';
 import { SingleDecreePaxos } from '#30-zab-and-paxos/single-decree.js';
+import { checkRandomBound } from '#runtime/random-bound.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { ProtocolHarness } from '../runner/checks/protocol-harness.js';
 
@@ -47,7 +48,10 @@ export class PaxosHarness extends ProtocolHarness<SingleDecreePaxos, PaxosMessag
   }
 
   protected createNode(deps: NodeDependencies<PaxosMessage, PaxosEntry>): SingleDecreePaxos {
-    const integer = (below: number): number => Math.round(this.randomFraction * (below - 1));
+    const integer = (below: number): number => {
+      checkRandomBound(below);
+      return Math.round(this.randomFraction * (below - 1));
+    };
     return new this.type(deps, this.servers, { integer });
   }
 

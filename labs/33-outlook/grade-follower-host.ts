@@ -48,7 +48,6 @@ export function createConnection(term: Term, follower: Server): Connection {
 export function observeAtFollower(connection: Connection, message: LeaderMessage): void {
   const { follower, unacknowledged } = connection;
   connection.received.add(message.type);
-  if (message.type === 'LEADERINFO' && message.epoch < follower.acceptedEpoch) reach(SITUATIONS.staleLeader);
   if (message.type === 'NEWLEADER' && follower.durableCount < follower.history.length)
     reach(SITUATIONS.newLeaderBeforeDisk);
   if (message.type === 'PROPOSAL') unacknowledged.push(message.txn.zxid);
@@ -64,7 +63,7 @@ export class ModelFollowerHost implements FollowerHost {
   private readonly role: Following;
   private readonly connection: Connection;
   private readonly server: Server;
-  private hasAppended = false;
+  private firstAppendedZxid: Zxid | null = null;
 
   constructor(ensemble: Ensemble, role: Following) {
     this.ensemble = ensemble;
@@ -134,7 +133,7 @@ export class ModelFollowerHost implements FollowerHost {
   private append(zxid: Zxid): void {
     const { server, connection } = this;
     this.ensemble.record(() => `  appends ${formatZxid(zxid)}`);
-    this.hasAppended = true;
+    this.firstAppendedZxid ??= zxid;
     server.history.push(zxid);
     this.ensemble.require(
       'prefix-history',
@@ -165,7 +164,7 @@ export class ModelFollowerHost implements FollowerHost {
 
   private replaceHistory(history: Zxid[]): void {
     const { server } = this;
-    this.ensemble.require('prefix-history', !this.hasAppended, () => [
+    this.ensemble.require('prefix-history', this.firstAppendedZxid === null, () => [
       'truncate and installSnapshot before the first append',
       'a call after it',
     ]);
@@ -243,6 +242,8 @@ export class ModelFollowerHost implements FollowerHost {
       `server ${server.id} has ${formatHistory(durable)} on disk`,
     ]);
     this.requireOrder(connection.sent.has('ACK NEWLEADER'), 'the ACK of NEWLEADER first', message);
+    const wasProposed = this.firstAppendedZxid !== null && zxid >= this.firstAppendedZxid;
+    this.requireOrder(wasProposed, 'an ACK only for a PROPOSAL of this connection', message);
     this.requireOrder(zxid > connection.ackedZxid, `an ACK after ${formatZxid(connection.ackedZxid)}`, message);
     const next = unacknowledged[0] ?? zxid;
     this.requireOrder(zxid <= next, `ACK(${formatZxid(next)}) first: each uncommitted PROPOSAL gets its own`, message);

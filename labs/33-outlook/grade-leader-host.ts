@@ -18,6 +18,7 @@ import { SITUATIONS } from './grade-scenarios.js';
 import {
   CLOSE,
   type Connection,
+  connectionOf,
   formatHistory,
   formatMessage,
   formatZxid,
@@ -146,7 +147,19 @@ export class ModelLeaderHost implements LeaderHost {
       ensemble.commit([...server.history]);
     });
 
-  readonly stepDown = (reason: string): void => this.unlessEnded(() => this.ensemble.stepDown(this.server, reason));
+  readonly stepDown = (reason: string): void =>
+    this.unlessEnded(() => {
+      const { ensemble, server, term } = this;
+      const followers = [...term.connections.values()]
+        .filter((each) => each.received.has('ACK NEWLEADER') && connectionOf(each.follower) === each)
+        .map(({ follower }) => follower.id);
+      const mustStay = server.isServing && ensemble.isQuorum([server.id, ...followers]);
+      ensemble.stepDown(server, reason);
+      ensemble.require('progress', !mustStay, () => [
+        'the leader stays while a quorum follows it',
+        `it steps down while it is followed by ${formatIds(followers)}`,
+      ]);
+    });
 
   private unlessEnded(effect: () => void): void {
     if (this.server.role === this.term) effect();

@@ -7,10 +7,12 @@ import { epochOf, epochZxid, type Zab, zxid } from '#33-outlook/capstone/zab-api
 import type { Attempt } from '../runner/checks/attempt.js';
 import { sid } from '../runner/checks/quorum-kinds.js';
 import { fingerprintOf } from '../runner/checks/search.js';
+import { reach } from '../runner/checks/situations.js';
 import { parseUnwritten } from '../runner/grading/unwritten.js';
 import { Ensemble } from './grade-ensemble.js';
 import { createConnection, ModelFollowerHost, observeAtFollower } from './grade-follower-host.js';
 import { createTerm, ModelLeaderHost, observeAtLeader, toTxn } from './grade-leader-host.js';
+import { SITUATIONS } from './grade-scenarios.js';
 import {
   type Connection,
   type Following,
@@ -169,8 +171,14 @@ export class Model {
       return;
     }
     this.ensemble.recordMessage(server.id, connection.term.server.id, () => formatMessage(message));
+    const isStale = message.type === 'LEADERINFO' && message.epoch < server.acceptedEpoch;
+    if (isStale) reach(SITUATIONS.staleLeader);
     observeAtFollower(connection, message);
     this.call(() => machine?.onMessage(message));
+    this.ensemble.require('durable-promise', !isStale || server.role === null, () => [
+      `server ${server.id} leaves a leader whose epoch is below its accepted one`,
+      'it does not step down',
+    ]);
   }
 
   private receiveAtLeader(connection: Connection): void {

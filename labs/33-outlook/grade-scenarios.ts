@@ -20,7 +20,8 @@ const scenarios = {
   single: { servers: [{ history: '1:1' }], committed: '1:1' },
   even: { servers: [{}, {}, {}, {}] },
   five: { servers: [{}, {}, {}, {}, {}] },
-  weighted: { servers: [{ weight: 3 }, { weight: 2 }, {}, {}, { weight: 0 }] },
+  /** Its epoch is so late that a conversion to `number` rounds the counter of a zxid. */
+  weighted: { servers: [3, 2, 1, 1, 0].map((weight) => ({ weight, currentEpoch: 1_000_000_000 })) },
   /** Failed elections have left different accepted epochs. */
   abandonedEpochs: {
     servers: [{ history: '1:1', acceptedEpoch: 2 }, { history: '1:1', acceptedEpoch: 9 }, { history: '1:1' }],

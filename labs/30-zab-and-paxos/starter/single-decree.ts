@@ -93,7 +93,7 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   /**
    * Phase 2, as an acceptor. If this server has promised a higher ballot, replies `refuse`, with the highest ballot
    * promised. Otherwise accepts the proposal, which is the ballot together with the value, and replies `accepted`. That
-   * reply also counts as a promise of `ballot`, and no crash may undo it.
+   * reply also counts as a promise of `ballot`, and no crash may undo it. It too needs at most one log write.
    *
    * @lab 30.2
    */
@@ -114,8 +114,8 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
    * ballot's last two digits are the server's position in `servers`, counting from 1. It can be any such number above
    * every ballot that this server has promised, and every one that it has started or seen in a refusal since it booted.
    *
-   * Nothing else restarts a stalled attempt. The next one must start by itself, `RETRY_DELAY_MS` plus a jitter from
-   * `random` after the latest one started, and no sooner.
+   * Nothing else restarts a stalled attempt. The next one must start by itself, `RETRY_DELAY_MS` plus a jitter after the
+   * latest one started, and no sooner. The jitter comes from `random`, and is at most `RETRY_DELAY_MS`.
    *
    * @lab 30.3
    */
