@@ -2,6 +2,7 @@
 
 import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import type { SyncTarget } from '#16-leader-follower-sync/synchronization.js';
+import { epochOf } from '#29-zab/epochs.js';
 import { PacketType, packetName } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
@@ -9,6 +10,7 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';
+import { learnerFile } from '../runner/migration/compat/first-release.js';
 import { sendPacket } from './grade-packets.js';
 import { comparablePlan, PLAN_SITUATIONS, randomHistories } from './grade-plans.js';
 import { settleAfter } from './grade-progress.js';
@@ -22,6 +24,10 @@ const SITUATIONS = {
   repeated: 'the leader repeats a transaction',
   ping: 'a PING arrives between a proposal and its commit',
   skipped: 'the leader skips a transaction',
+  skippedInSync: 'the leader skips a transaction in a whole synchronization',
+  commitAndActivate: 'a COMMITANDACTIVATE commits a transaction',
+  informAndActivate: 'an INFORMANDACTIVATE carries a transaction',
+  behindOldLog: "a snapshot lacks a transaction of the learner's old log, which the leader then sends",
   pendingAtEnd: 'proposals are still uncommitted at UPTODATE',
 } as const;
 export const COMPARISON_SITUATIONS = [...Object.values(PLAN_SITUATIONS), ...Object.values(SITUATIONS)];
@@ -38,8 +44,7 @@ type Call = keyof typeof GAPS;
 const CALL_SETS: readonly (readonly Call[])[] = [
   ['planSync'],
   ['planSync'],
-  ['planSync'],
-  ['syncFollower', 'beginSync', 'receiveTxnsUntil', 'receiveTxnsUntil', 'syncWithLeader'],
+  ['syncFollower', 'beginSync', 'receiveTxnsUntil', 'receiveTxnsUntil', 'syncWithLeader', 'syncWithLeader'],
 ];
 
 const LEARNER_HISTORY = '1.1 1.2 1.3';
@@ -52,8 +57,8 @@ const FIRST_PACKETS = [
   'SNAP 1.2 with 1.1 1.2',
   'SNAP 1.2 with 1.1 1.2 1.3',
   'PING',
-  'NEWLEADER',
 ];
+const IGNORED_PACKETS = ['SYNC', 'REVALIDATE', 'LEADERINFO', 'DIFF 1.3', 'TRUNC 1.2', 'SNAP 1.3'];
 
 interface Step {
   readonly call: Call;
@@ -70,6 +75,8 @@ interface Step {
   /** The leader's history is unavailable, so it has only its tree. */
   readonly isHistoryPurged: boolean;
   readonly isObserver: boolean;
+  /** The transactions are committed as reconfigurations. */
+  readonly isReconfig: boolean;
   /** All proposals precede the first commit. */
   readonly isPipelined: boolean;
   /** A PING precedes each commit. */
@@ -91,7 +98,14 @@ export const SYNC_COMPARISON: ComparisonSpec<SyncModule, Fixture, Step, readonly
   maxSteps: 10,
   gapOf: ({ call }) => GAPS[call],
   apply: ({ module, attempt }, step) => OPERATIONS[step.call](module, attempt, step),
-  simplify: simplifyToward<Step>({ isRepeated: false, isPipelined: false, hasPings: false, skips: false, later: 0 }),
+  simplify: simplifyToward<Step>({
+    isRepeated: false,
+    isReconfig: false,
+    isPipelined: false,
+    hasPings: false,
+    skips: false,
+    later: 0,
+  }),
 };
 
 function generate(random: SeededRandom, _index: number, calls: readonly Call[]): Step {
@@ -109,6 +123,7 @@ function generate(random: SeededRandom, _index: number, calls: readonly Call[]):
     isPipelined: random.integer(2) === 0,
     hasPings: random.integer(2) === 0,
     skips: random.integer(4) === 0,
+    isReconfig: random.integer(2) === 0 && !learnerFile.isFromFirstRelease,
   };
 }
 
@@ -119,12 +134,15 @@ const OPERATIONS: Record<Call, (module: SyncModule, attempt: Attempt, step: Step
     const pair = await SyncPair.create();
     const database = await pair.open('leader', leader);
     // Logged but not committed, so it must not be sent as history.
-    database.appendSerialized(txn('12.1'));
+    const uncommitted = `${epochOf(database.lastAppendedZxid) + 2n}.1`;
+    database.appendSerialized(txn(uncommitted));
     attempt.record(`a learner connects with last zxid ${learner}`);
-    const { sent } = attempt.function('syncFollower', module.syncFollower)(pair.leader, database, at(learner));
-    attempt.record('the caller sends PROPOSAL 12.1 at once');
+    const syncFollower = attempt.function('syncFollower', module.syncFollower);
+    const { description, sent } = syncFollower(pair.leader, database, at(learner));
+    attempt.assert(description !== '', 'a description of what was sent', 'an empty one');
+    attempt.record(`the caller sends PROPOSAL ${uncommitted} at once`);
     if (pair.leader.isStreaming) reach(SITUATIONS.packetBehindSnapshot);
-    void sendPacket(pair.leader, 'PROPOSAL 12.1');
+    void sendPacket(pair.leader, `PROPOSAL ${uncommitted}`);
     const isStillStreaming = await pair.simulation.settle(sent.then(() => pair.leader.isStreaming));
     attempt.equal(isStillStreaming, false, 'whether the snapshot is still being sent when `sent` resolves');
     await pair.simulation.runFor(10);
@@ -145,12 +163,15 @@ const OPERATIONS: Record<Call, (module: SyncModule, attempt: Attempt, step: Step
     const target = new RecordingTarget();
     const pendingTxns = new PendingTxns(target.lastZxid);
     const complete = packetsBeforeNewLeader(step);
-    const packets = complete.filter((packet) => !(step.skips && /^(PROPOSAL|INFORM) 2\.2/.test(packet)));
+    const packets = withoutSkipped(step, complete);
     const [last, untilType] = step.later > 0 ? ['UPTODATE', PacketType.upToDate] : ['NEWLEADER', PacketType.newLeader];
     if (step.isRepeated) reach(SITUATIONS.repeated);
     if (packets.length < complete.length) reach(SITUATIONS.skipped);
     if (step.hasPings && step.committed > 0 && !step.isObserver) reach(SITUATIONS.ping);
-    sendAll(attempt, pair, ['PING', ...packets, 'SYNC', last, 'PING']);
+    if (step.isReconfig && step.committed > 0)
+      reach(step.isObserver ? SITUATIONS.informAndActivate : SITUATIONS.commitAndActivate);
+    const ignored = step.hasPings ? [...IGNORED_PACKETS, last === 'UPTODATE' ? 'NEWLEADER' : 'UPTODATE'] : [];
+    sendAll(attempt, pair, [...ignored, ...packets, last, 'PING']);
     const receiveTxnsUntil = attempt.function('receiveTxnsUntil', module.receiveTxnsUntil);
     await settleAfter(
       attempt,
@@ -159,6 +180,7 @@ const OPERATIONS: Record<Call, (module: SyncModule, attempt: Attempt, step: Step
       receiveTxnsUntil(pair.learner, untilType, pendingTxns, target),
       last,
     );
+    attempt.equal(pair.learner.packetsSent, 0, 'the number of packets that it sent');
     const next = await pair.simulation.settle(pair.learner.readPacket());
     // The caller continues with `pendingTxns`, which must know where the history ends.
     const lastAdded = `2.${step.committed}`;
@@ -170,10 +192,15 @@ const OPERATIONS: Record<Call, (module: SyncModule, attempt: Attempt, step: Step
   syncWithLeader: async (module, attempt, step) => {
     const pair = await SyncPair.create();
     const learner = await pair.openLearner(LEARNER_HISTORY);
+    const send = (complete: readonly string[]): void => {
+      const packets = withoutSkipped(step, complete);
+      if (packets.length < complete.length) reach(SITUATIONS.skippedInSync);
+      sendAll(attempt, pair, packets);
+    };
     const lead = async (): Promise<void> => {
-      sendAll(attempt, pair, [step.firstPacket, ...packetsBeforeNewLeader(step), 'NEWLEADER']);
+      send([step.firstPacket, ...packetsBeforeNewLeader(step), 'NEWLEADER']);
       await pair.leader.readPacket();
-      sendAll(attempt, pair, [...packetsAfterNewLeader(step), 'UPTODATE']);
+      send([...packetsAfterNewLeader(step), 'UPTODATE']);
     };
     // The connection ends if the learner rejects a packet.
     lead().catch(() => {});
@@ -185,6 +212,7 @@ const OPERATIONS: Record<Call, (module: SyncModule, attempt: Attempt, step: Step
       syncWithLeader(pair.learner, learner, EPOCH),
       'UPTODATE, which the leader sends once it has the ACK of NEWLEADER',
     );
+    if (step.isRepeated && step.firstPacket.endsWith('1.1 1.2')) reach(SITUATIONS.behindOldLog);
     if (pendingTxns?.uncommitted.length) reach(SITUATIONS.pendingAtEnd);
     await pair.simulation.runFor(10);
     const pending = pendingTxns && namesOf(pendingTxns.uncommitted);
@@ -204,24 +232,29 @@ function packetsBeforeNewLeader(step: Step): string[] {
   const { proposed, committed, isRepeated, isObserver, isPipelined, hasPings } = step;
   const names = numbered(1, proposed);
   const committedNames = [...(isRepeated ? ['1.3'] : []), ...names.slice(0, committed)];
-  const commitOf = (name: string): string[] => [
-    ...(hasPings ? ['PING'] : []),
-    `${isObserver ? 'INFORM' : 'COMMIT'} ${name}`,
-  ];
-  if (isObserver) return committedNames.flatMap(commitOf);
+  const commit = (name: string): string[] => [...(hasPings ? ['PING'] : []), commitOf(step, name)];
+  if (isObserver) return committedNames.flatMap(commit);
   const outstanding = names.slice(committed).map(proposalOf);
-  if (isPipelined) return [...committedNames.map(proposalOf), ...outstanding, ...committedNames.flatMap(commitOf)];
-  return [...committedNames.flatMap((name) => [proposalOf(name), ...commitOf(name)]), ...outstanding];
+  if (isPipelined) return [...committedNames.map(proposalOf), ...outstanding, ...committedNames.flatMap(commit)];
+  return [...committedNames.flatMap((name) => [proposalOf(name), ...commit(name)]), ...outstanding];
 }
 
 /** Commits for the pending proposals, and new proposals. */
-function packetsAfterNewLeader({ proposed, committed, later, isObserver }: Step): string[] {
-  if (isObserver) return numbered(committed + 1, later).map((name) => `INFORM ${name}`);
-  const commits = numbered(committed + 1, proposed - committed).map((name) => `COMMIT ${name}`);
+function packetsAfterNewLeader(step: Step): string[] {
+  const { proposed, committed, later, isObserver } = step;
+  const commits = numbered(committed + 1, isObserver ? later : proposed - committed).map((name) =>
+    commitOf(step, name),
+  );
+  if (isObserver) return commits;
   const proposals = numbered(proposed + 1, later).map(proposalOf);
   return [...commits, ...proposals, ...(later > 1 ? [`COMMIT 2.${proposed + 1}`] : [])];
 }
 
+const withoutSkipped = ({ skips }: Step, packets: readonly string[]): string[] =>
+  packets.filter((packet) => !(skips && /^(PROPOSAL|INFORM\w*) 2\.2/.test(packet)));
+
+const commitOf = ({ isObserver, isReconfig }: Step, name: string): string =>
+  `${isObserver ? 'INFORM' : 'COMMIT'}${isReconfig ? 'ANDACTIVATE' : ''} ${name}`;
 const proposalOf = (name: string): string => `PROPOSAL ${name}`;
 const numbered = (from: number, count: number): string[] => Array.from({ length: count }, (_, i) => `2.${from + i}`);
 

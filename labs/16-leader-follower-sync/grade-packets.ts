@@ -1,6 +1,6 @@
 /**
  * The leader's packets, built from descriptions such as `DIFF 2.2`, `SNAP 1.3 with 1.1 1.2 1.3 2.1`, `PROPOSAL 2.1`,
- * `COMMIT 2.1` or `NEWLEADER`.
+ * `COMMIT 2.1` or `NEWLEADER`. A SNAP without `with` is not followed by its snapshot.
  */
 import { Buffer } from 'node:buffer';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -16,10 +16,17 @@ const TYPES = Object.fromEntries(Object.entries(PacketType).map(([name, type]) =
 
 export async function sendPacket(channel: QuorumChannel, description: string): Promise<void> {
   const [type = '', name = '', , ...inTree] = description.split(' ');
-  const payload = ['PROPOSAL', 'INFORM'].includes(type) ? txn(name).bytes : null;
   const packetZxid = name === '' ? epochZxid(EPOCH) : at(name);
-  channel.send(encodeRawPacket(TYPES[type] as number, packetZxid, payload));
-  if (type === 'SNAP') await sendSnapshot(channel, treeOf(inTree));
+  channel.send(encodeRawPacket(TYPES[type] as number, packetZxid, payloadOf(type, name)));
+  if (inTree.length > 0) await sendSnapshot(channel, treeOf(inTree));
+}
+
+function payloadOf(type: string, name: string): Buffer | null {
+  const parts: Buffer[] = [];
+  // A designated leader or a session.
+  if (/ACTIVATE|REVALIDATE/.test(type)) parts.push(Buffer.alloc(8, 1));
+  if (/^(PROPOSAL|INFORM)/.test(type)) parts.push(txn(name).bytes);
+  return parts.length > 0 ? Buffer.concat(parts) : null;
 }
 
 const encodedPackets = new Map<string, Buffer>();

@@ -28,6 +28,8 @@ const LEADERS = [
   '1.8 1.9 1.10 1.11',
   '9.1 9.2 10.1',
   '1.65534 1.65535',
+  // Its zxids are too large for a `number`, and the next counter is 2^31.
+  '9000000.2147483646 9000000.2147483647',
   '1.65535 1.65536 3.1',
 ];
 

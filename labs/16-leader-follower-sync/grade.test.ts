@@ -7,9 +7,11 @@ import {
   syncFollower,
   syncWithLeader,
 } from '#16-leader-follower-sync/synchronization.js';
+import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHold } from '../runner/checks/ensemble-checks.js';
 import { EVEN_RUNS, withEvenEnsembles } from '../runner/checks/even-ensembles.js';
@@ -56,8 +58,30 @@ unit(
 
 // ------------------------------------------------------------------------------- 16.3 the common history
 
+const INVALID_STARTS = [
+  ...['PROPOSAL', 'COMMIT', 'COMMITANDACTIVATE', 'INFORM', 'INFORMANDACTIVATE'].map((type) => `${type} 1.2`),
+  ...['LEADERINFO', 'NEWLEADER', 'UPTODATE', 'PING', 'REVALIDATE', 'SYNC'],
+];
+
+async function expectChannelError(attempt: Attempt, packet: string, { closes = false } = {}): Promise<void> {
+  const pair = await SyncPair.create();
+  const learner = await pair.openLearner('1.1');
+  attempt.record(`another leader starts with ${packet}${closes ? ', and closes the connection' : ''}`);
+  await sendPacket(pair.leader, packet);
+  if (closes) learner.world.clock.schedule(100, () => pair.leader.close());
+  const outcome = beginSync(pair.learner, learner).then(
+    (target) => `it returns ${target && 'a target'}`,
+    (error: unknown) => (error instanceof ChannelError ? 'it rejects with a ChannelError' : Promise.reject(error)),
+  );
+  attempt.equal(
+    await settleAfter(attempt, pair, 'beginSync', outcome, packet),
+    'it rejects with a ChannelError',
+    'beginSync',
+  );
+}
+
 unit(
-  { gap: '16.3', name: 'a learner truncates its log to the zxid in TRUNC', invariant: ONE_HISTORY },
+  { gap: '16.3', name: 'a learner truncates its log for TRUNC, and rejects an invalid start', invariant: ONE_HISTORY },
   async (attempt) => {
     const pair = await SyncPair.create();
     const learner = await pair.openLearner('1.1 1.2 1.3');
@@ -66,6 +90,8 @@ unit(
     const target = await pair.simulation.settle(attempt.function('beginSync', beginSync)(pair.learner, learner));
     attempt.equal(target && nameOf(target.lastZxid), '1.2', 'its last zxid');
     attempt.equal(formatLearner(learner), '1.1 1.2, in epoch 1', 'its state');
+    for (const packet of INVALID_STARTS) await expectChannelError(attempt, packet);
+    await expectChannelError(attempt, 'SNAP 1.2', { closes: true });
   },
 );
 
@@ -150,7 +176,7 @@ simulated(
   {
     gap: '16.5',
     name: 'after any power loss, the epoch matches the history on disk',
-    invariant: DURABLE,
+    invariant: "A learner's current epoch never claims more history than is durable on its disk.",
     points: 3,
     seeds: CASES,
     situations: Object.values(POWER_LOSS_SITUATIONS),
@@ -208,7 +234,7 @@ explored(
 budget(
   {
     gap: '16.5',
-    name: 'a DIFF of 200 transactions is persisted as a batch',
+    name: 'a DIFF of 1,200 transactions is persisted as a batch',
     invariant: 'The number of fsyncs does not grow with the number of transactions.',
     unit: 'fsyncs',
     reference: 6,

@@ -2,6 +2,7 @@
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { exists } from '#12-request-processors/operations/reads.js';
+import { closeSession } from '#12-request-processors/operations/session.js';
 import { newRequest } from '#tests/fixtures/processor-fixtures.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
@@ -104,9 +105,10 @@ class Fixture {
     if (!this.ensemble.clients.has(name)) this.ensemble.upgradeSession(name, follower);
   }
 
-  submitWithoutRequester(_: Step, { processor }: Follower): void {
-    this.attempt.record('submit(a request without a requester)');
-    this.attempt.throws(() => processor.submit(newRequest(processor.newSession(4000), exists, {})), Error);
+  submitWithoutRequester({ action }: Step, { processor }: Follower): void {
+    const [kind, operation] = action === 'reads' ? ['read', exists] : ['write', closeSession];
+    this.attempt.record(`submit(a ${kind} without a requester)`);
+    this.attempt.throws(() => processor.submit(newRequest(processor.newSession(4000), operation, {})), Error);
   }
 
   leaderReceives({ rejects }: Step, follower: Follower): void {

@@ -11,10 +11,15 @@ export const SEARCH_SITUATIONS = {
   staleSync: 'a sync is sent to a follower that is behind',
   movesInFlight: 'a client reconnects with a write in flight',
   expiresInFlight: 'a session expires with a write in flight',
-  lateRead: 'a read is submitted after its connection was lost',
+  lateRequest: 'a request is submitted after its connection was lost',
 } as const;
 
-type Action = ClientAction | 'moves to server 1' | 'moves to server 2' | 'expires' | 'has a throttled read admitted';
+/** Requests that the throttler has held back. They belong to the client's first connection, which may be closed by now. */
+const THROTTLED = { 'throttled read': 'reads', 'throttled write': 'writes', 'throttled sync': 'syncs' } as const;
+
+type Action = ClientAction | 'moves to server 1' | 'moves to server 2' | 'expires' | keyof typeof THROTTLED;
+
+const isThrottled = (action: Action): action is keyof typeof THROTTLED => action in THROTTLED;
 
 interface Program {
   readonly name: string;
@@ -39,7 +44,8 @@ const SCENARIOS: readonly (readonly Program[])[] = [
     { name: 'alice', actions: ['expires'] },
     { name: 'alice', actions: ['writes', 'moves to server 1'] },
   ],
-  [{ name: 'alice', actions: ['syncs', 'reads', 'moves to server 1', 'has a throttled read admitted'] }],
+  [{ name: 'alice', actions: ['syncs', 'reads', 'moves to server 1', 'throttled read'] }],
+  [{ name: 'alice', actions: ['expires', 'throttled read', 'throttled write', 'throttled sync'] }],
 ];
 
 /** `index` selects a program for `act`, and a follower otherwise. */
@@ -97,7 +103,7 @@ class System {
   }
 
   private canAct(name: string, action: Action): boolean {
-    if (action === 'expires' || action === 'has a throttled read admitted') return true;
+    if (action === 'expires' || isThrottled(action)) return true;
     const target = this.targetOf(action);
     if (target === undefined) return this.ensemble.connectionOf(name) !== null;
     // A server refuses a client that has seen a later state than its own.
@@ -119,10 +125,13 @@ class System {
     if (action === 'expires') {
       if (isWaiting) reach(SEARCH_SITUATIONS.expiresInFlight);
       ensemble.expire(name);
-    } else if (action === 'has a throttled read admitted') {
-      reach(SEARCH_SITUATIONS.lateRead);
-      this.attempt.record(`the throttler admits a request from the connection that ${name} has lost`);
-      ensemble.submit(name, 'reads', ensemble.clients.get(name)?.connections[0]);
+    } else if (isThrottled(action)) {
+      const first = ensemble.clients.get(name)?.connections[0];
+      if (first?.isClosed) reach(SEARCH_SITUATIONS.lateRequest);
+      this.attempt.record(
+        `the throttler admits a request from ${first?.isClosed ? 'a closed' : 'the'} connection of ${name}`,
+      );
+      ensemble.submit(name, THROTTLED[action], first);
     } else if (target !== undefined) {
       if (isWaiting) reach(SEARCH_SITUATIONS.movesInFlight);
       ensemble.resume(name, 4000, target);

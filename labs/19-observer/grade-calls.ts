@@ -2,6 +2,7 @@
 import { PacketType } from '#29-zab/quorum-packets.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';
+import { learnerFile } from '../runner/migration/compat/first-release.js';
 import {
   LAST_COUNTER,
   MAX_BACKLOG_BYTES,
@@ -19,6 +20,7 @@ export const SITUATIONS = {
   partlyLogged: 'a log write that completes while others are pending',
   idlePing: 'a PING with no active session',
   heartbeat: 'a PING with a heartbeat ID',
+  reconfig: 'an INFORMANDACTIVATE',
   unexpected: 'a packet that is invalid in the broadcast phase',
 } as const;
 
@@ -34,9 +36,9 @@ const VALID_PACKETS: readonly PacketName[] = [
   'proposal',
   'commit',
 ];
-/** The two packets of a reconfiguration have a unit check of their own. */
+const RECONFIG_PACKETS: readonly PacketName[] = ['informAndActivate', 'commitAndActivate'];
 const INVALID_PACKETS = (Object.keys(PacketType) as PacketName[]).filter(
-  (name) => !VALID_PACKETS.includes(name) && !name.endsWith('AndActivate'),
+  (name) => !VALID_PACKETS.includes(name) && !RECONFIG_PACKETS.includes(name),
 );
 
 interface Step {
@@ -78,11 +80,14 @@ class Fixture {
 
   private processPacket(step: Step): void {
     const { packet } = step;
+    if (learnerFile.isFromFirstRelease && RECONFIG_PACKETS.includes(packet)) return;
     const isHeartbeat = packet === 'ping' && step.isHeartbeat;
+    if (packet === 'informAndActivate') reach(SITUATIONS.reconfig);
     if (isHeartbeat) reach(SITUATIONS.heartbeat);
     if (packet === 'ping' && !this.observer.hasTouchedSessions) reach(SITUATIONS.idlePing);
     if (INVALID_PACKETS.includes(packet)) reach(SITUATIONS.unexpected);
-    this.observer.processPacket(packet, packet === 'inform' ? this.takeCounter(step) : this.nextCounter, isHeartbeat);
+    const counter = packet.startsWith('inform') ? this.takeCounter(step) : this.nextCounter;
+    this.observer.processPacket(packet, counter, isHeartbeat);
   }
 
   /** @returns the counter of the transaction that an INFORM carries */
@@ -101,7 +106,7 @@ export const OBSERVER_COMPARISON: ComparisonSpec<ObserverModule, Fixture, Step, 
     call: oneOf(random, CALLS),
     offset: random.integer(20) === 0 ? 1 : oneOf(random, [0, 0, 0, 0, 0, -1, -2]),
     sizeBytes: oneOf(random, [1, 1, MAX_BACKLOG_BYTES / 4, MAX_BACKLOG_BYTES / 2, MAX_BACKLOG_BYTES / 2]),
-    packet: oneOf(random, random.integer(10) === 0 ? INVALID_PACKETS : VALID_PACKETS),
+    packet: oneOf(random, random.integer(10) === 0 ? INVALID_PACKETS : [...VALID_PACKETS, ...RECONFIG_PACKETS]),
     isHeartbeat: random.integer(2) === 0,
     session: oneOf(random, ['alice', 'bob']),
   }),
@@ -112,6 +117,7 @@ export const OBSERVER_COMPARISON: ComparisonSpec<ObserverModule, Fixture, Step, 
   observe: ({ observer }) => ({
     'the effects': observer.drainEffects(),
     'the number of uncommitted transactions in pendingTxns': observer.pendingTxns.uncommitted.length,
+    'whether pendingTxns knows the last applied transaction': observer.isPendingTxnsUpToDate,
   }),
   simplify: simplifyToward<Step>({ sizeBytes: 1, offset: 0, isHeartbeat: false, session: 'alice' }),
 };

@@ -32,6 +32,9 @@ const PAYLOADS: Partial<Record<PacketName, string>> = {
 const zxidAt = (counter: number): Zxid => zxid(EPOCH_ZXID + BigInt(counter));
 const formatZxid = (value: bigint): string =>
   value >> 32n === 0n ? `heartbeat ${value}` : `transaction ${value - EPOCH_ZXID}`;
+/** A transaction's bytes are `t`, or all 0 for one of a given size. */
+const formatTxn = ({ zxid: txnZxid, bytes }: LoggedTxn): string =>
+  `${formatZxid(txnZxid)}${bytes.at(0) === bytes.at(-1) ? '' : " with the packet's other data"}`;
 
 /** Transactions are identified by their counter. After an error, the connection is closed and nothing is delivered. */
 export class ObserverUnderTest {
@@ -42,6 +45,7 @@ export class ObserverUnderTest {
   private readonly unsynced: LoggedTxn[] = [];
   private readonly touchedSessions: string[] = [];
   private readonly effects: string[] = [];
+  private lastApplied: LoggedTxn | null = null;
 
   /** @param isNewEpoch whether the observer's last transaction is from an earlier epoch, so that the next counter is 1 */
   constructor(attempt: Attempt, { Observer }: ObserverModule, isNewEpoch = false) {
@@ -51,7 +55,10 @@ export class ObserverUnderTest {
     const context = {
       member: { id: 4n, world: { log: SILENT_LOG } },
       chain: {
-        commit: (txn: LoggedTxn) => this.recordEffect(`${formatZxid(txn.zxid)} is applied`),
+        commit: (txn: LoggedTxn) => {
+          this.lastApplied = txn;
+          this.recordEffect(`${formatTxn(txn)} is applied`);
+        },
         drainTouchedSessions: () => Buffer.from(this.touchedSessions.splice(0).join(' and ')),
         onRevalidateReply: (data: Buffer) => this.recordEffect(`the request chain gets a revalidation for ${data}`),
         onSyncReply: () => this.recordEffect('the request chain gets a sync reply'),
@@ -59,7 +66,7 @@ export class ObserverUnderTest {
       log: {
         add: (txn: LoggedTxn) => {
           this.unsynced.push(txn);
-          this.recordEffect(`${formatZxid(txn.zxid)} is logged`);
+          this.recordEffect(`${formatTxn(txn)} is logged`);
         },
       },
       upstream: {
@@ -81,6 +88,11 @@ export class ObserverUnderTest {
 
   get backlogBytes(): number {
     return this.unsynced.reduce((sum, { bytes }) => sum + bytes.length, 0);
+  }
+
+  /** Proposing a known transaction again has no effect. */
+  get isPendingTxnsUpToDate(): boolean {
+    return this.lastApplied === null || !this.pendingTxns.propose(this.lastApplied);
   }
 
   get hasTouchedSessions(): boolean {

@@ -17,6 +17,7 @@ import {
   leaderInfo,
   newLeader,
   PENDING,
+  ping,
   runMicrotasks,
   ScriptedPeer,
   startLeading,
@@ -96,7 +97,7 @@ interface Step {
   readonly current: number;
   readonly zxidEpoch: number;
   readonly counter: number;
-  readonly variant: 'normal' | 'already accepted' | 'no history' | 'wrong packet' | 'closed';
+  readonly variant: 'normal' | 'already accepted' | 'no history' | 'wrong packet' | 'ping' | 'closed';
   readonly isDiskBroken: boolean;
 }
 
@@ -179,6 +180,7 @@ class Fixture {
     const lead = this.acceptedEpochOf(step) - this.leaderFiles.accepted;
     if (lead > 0n || step.variant === 'closed') peer.send(null);
     else if (step.variant === 'wrong packet') peer.send(ack(state.zxid));
+    else if (step.variant === 'ping') peer.send(ping(state.zxid));
     else if (lead === 0n || step.variant === 'already accepted')
       peer.send(ackEpoch(state.zxid, EPOCH_ALREADY_ACCEPTED));
     else peer.send(ackEpoch(step.variant === 'no history' ? NO_PACKET_ZXID : state.zxid, Number(state.epoch)));
@@ -192,9 +194,9 @@ class Fixture {
     this.track('acceptEpoch', acceptEpoch(peer.channel, files, lastZxid), peer);
     const epoch = Math.max(1, Number(files.accepted) + step.accepted);
     if (step.variant === 'closed') reach(SITUATIONS.closed);
-    peer.send(
-      step.variant === 'closed' ? null : step.variant === 'wrong packet' ? newLeader(epoch) : leaderInfo(epoch),
-    );
+    if (step.variant === 'ping') peer.send(ping(lastZxid));
+    else if (step.variant === 'wrong packet') peer.send(newLeader(epoch));
+    else peer.send(step.variant === 'closed' ? null : leaderInfo(epoch));
   }
 
   private get isEpochDecided(): boolean {
@@ -262,7 +264,7 @@ function formatCall({ name, outcome, peer }: Call, hasLeaderFailed: boolean): st
   return `${name}: ${result}${peer ? `; the other side has received ${peer.received.join(', ') || 'nothing'}` : ''}`;
 }
 
-const RARE_VARIANTS = ['already accepted', 'already accepted', 'no history', 'wrong packet', 'closed'] as const;
+const RARE_VARIANTS = ['already accepted', 'already accepted', 'no history', 'wrong packet', 'ping', 'closed'] as const;
 
 export const EPOCH_COMPARISON: ComparisonSpec<EpochModule, Fixture, Step, Config> = {
   configurations: LEADERS.flatMap((leader) => ENSEMBLES.map((ensemble) => ({ ...ensemble, ...leader }))),

@@ -168,6 +168,7 @@ export const ackEpoch = (lastZxid: Zxid, epoch: number): Buffer =>
 /** Valid packets of a later phase, which only the type check of the code under test can reject. */
 export const newLeader = (epoch: number): Buffer => encodeRawPacket(PacketType.newLeader, epochZxid(BigInt(epoch)));
 export const ack = (lastZxid: Zxid): Buffer => encodeRawPacket(PacketType.ack, lastZxid);
+export const ping = (lastZxid: Zxid): Buffer => encodeRawPacket(PacketType.ping, lastZxid);
 
 export const PENDING = 'pending';
 

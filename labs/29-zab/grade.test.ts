@@ -241,7 +241,7 @@ budget(
     invariant: 'Writing an epoch file blocks the server for two fsyncs, so it is written only to change it.',
     unit: 'epoch files written',
     reference: 6,
-    limit: 8,
+    limit: 7,
   },
   countEpochWrites,
 );

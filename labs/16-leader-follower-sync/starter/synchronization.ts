@@ -110,7 +110,8 @@ type SyncDependencies = Pick<EnsembleMember, 'database' | 'epochs' | 'world'>;
  * keeps everything. For TRUNC, it discards what follows the packet's zxid (`truncateTo`). For SNAP, it receives a
  * snapshot as of the packet's zxid (`receiveSnapshot`), and keeps the old data until the snapshot is persisted.
  * @returns where the leader's transactions go from here on; null if this server cannot truncate its log that far
- * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the leader starts with any other packet
+ * @throws {ChannelError | DiskError} (as a rejection) a `ChannelError` if the connection ends, or the leader starts with
+ * any other packet
  * @lab 16.3
  */
 export async function beginSync(
@@ -124,6 +125,7 @@ export async function beginSync(
  * Processes the leader's packets up to and including the first one of type `untilType`. A proposed transaction waits in
  * `pendingTxns`, and is added to `target` only when it is committed. An observer gets both steps in one INFORM.
  * COMMITANDACTIVATE and INFORMANDACTIVATE count as COMMIT and INFORM, and a leader's other packets are ignored.
+ * @param untilType NEWLEADER or UPTODATE
  * @throws {ChannelError | OutOfOrderError} (as a rejection)
  * @lab 16.4
  */

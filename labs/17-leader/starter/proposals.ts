@@ -129,6 +129,7 @@ export class Proposals<P extends LoggedTxn> {
   /**
    * Handles an ACK. When this returns, no outstanding proposal has a quorum. That holds even if the ACK says nothing
    * new, because the verifier's definition of a quorum can change between calls, and whenever a transaction is applied.
+   * Apart from the commits that it causes, its cost must not depend on the number of outstanding proposals.
    *
    * Transactions commit one at a time, in zxid order. A commit is a COMMIT to the followers and an INFORM to the
    * observers, in either order, after which this server applies the transaction.

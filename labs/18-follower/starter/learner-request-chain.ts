@@ -149,8 +149,11 @@ export class LearnerRequestChain implements RequestChain {
 
   /**
    * Removes and returns the forwarded write that produced a transaction; null if this server did not forward it. Each
-   * session numbers its own requests, and one that has moved can have writes in flight on several servers. The cost must
-   * not depend on the number of writes in flight. A client may reuse an xid on a new connection, so a write should not
+   * session numbers its own requests, possibly from 0, and one that has moved can have writes in flight on several
+   * servers. An expiry is a closeSession with cxid 0 that no request produced. The cost must not depend on the number of
+   * writes in flight.
+   *
+   * A client that reuses an xid on a new connection makes the match ambiguous. To narrow that window, a write should not
    * match while an earlier `sync` of its client is unanswered (`requester.order.isNext`).
    *
    * @lab 18.2
@@ -175,8 +178,8 @@ export class LearnerRequestChain implements RequestChain {
    * Handles a client that reconnects to this server with an existing session, and possibly with a different timeout.
    * Only the leader knows whether the session is still open, and it must learn of every reconnection and its timeout,
    * through one REVALIDATE each. `callback` gets the leader's reply. If the session is open, then by the time of that
-   * call `session` has the new timeout (or that of a later reconnection) and is in `knownSessions`. A closed one is
-   * never added.
+   * call `session` has the new timeout (or that of a later reconnection) and is in `knownSessions`. This call never
+   * leaves a closed one there.
    *
    * @lab 18.3
    */

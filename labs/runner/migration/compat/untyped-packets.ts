@@ -11,6 +11,9 @@ import type { Request } from '#12-request-processors/request.js';
 import { encodePacket as encodeTypedPacket, peekRecord, toRequestPacket } from '#29-zab/channel/packet-codec.js';
 import { NO_PACKET_ZXID, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
+import { learnerFile } from './first-release.js';
+
+learnerFile.isFromFirstRelease = true;
 
 export function encodePacket(
   type: number,
