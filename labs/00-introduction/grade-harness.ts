@@ -1,6 +1,7 @@
 /** The test harness for lab 0. It runs the learner's workers against a simulated server and records who pays. */
 import { Buffer } from 'node:buffer';
 import { PayoutWorker } from '#00-introduction/payout-worker.js';
+import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { isPing, type TranscriptEntry } from '#simulator/cluster/server/transcript.js';
@@ -175,6 +176,12 @@ export class PayoutHarness {
     const shell = await this.zoo.settle(this.zoo.connect('shell'));
     this.attempt.record(`another client deletes ${path}`);
     await this.zoo.settle(shell.delete(path));
+  }
+
+  async makeReadOnly(path: string): Promise<void> {
+    const operator = await this.zoo.settle(this.zoo.connect('operator'));
+    this.attempt.record(`another client makes ${path} read-only`);
+    await this.zoo.settle(operator.setACL(path, READ_ACL_UNSAFE));
   }
 
   /** Runs until pending notifications have been delivered. @throws the first failure in a worker */

@@ -59,8 +59,10 @@ unit(
   { gap: '00.1', name: 'an error other than NodeExists is rethrown', invariant: PAYMENTS_CONTINUE },
   async (attempt) => {
     const harness = await PayoutHarness.create(attempt, ['w1']);
-    await harness.deleteNode('/payout');
     const worker = harness.worker('w1');
+    await harness.makeReadOnly('/payout');
+    attempt.equal(await harness.settle(outcomeOf(worker.tryToLead(), ErrorCode.NoAuth)), 'it throws NoAuth');
+    await harness.deleteNode('/payout');
     attempt.equal(await harness.settle(outcomeOf(worker.tryToLead(), ErrorCode.NoNode)), 'it throws NoNode');
     await harness.closeSession('w1');
     const outcome = await harness.settle(outcomeOf(worker.tryToLead(), ErrorCode.SessionExpired));
@@ -101,6 +103,7 @@ unit(
     const harness = await PayoutHarness.create(attempt, ['w1']);
     harness.runAll();
     await harness.nextPayer();
+    attempt.equal((await harness.countPaymentsAfterQuiesce()) > 0, true, 'whether w1 keeps paying while it leads');
     await harness.deleteNode('/payout/leader');
     attempt.equal(await harness.countPaymentsAfterQuiesce(), 0, 'the number of payments by w1 in the next second');
   },

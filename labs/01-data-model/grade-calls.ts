@@ -31,11 +31,13 @@ const PARENTS = ['/a', '/b'];
 const LEAVES = ['/a/x', '/a/y', '/b/x', '/c'];
 /** A session id starts with the id of its server, so it is negative on server 128 and above. */
 const SESSIONS = [ALICE, ALICE, ALICE, sessionId(-0x7fff_ffff_ffff_ffffn)];
-const OWNERS = [NO_SESSION, ...SESSIONS, CONTAINER_OWNER, ttlOwner(1000)];
+/** Marks a kind of node that this server does not know. */
+const UNKNOWN_MARKER = sessionId(ttlOwner(1000) | (1n << 40n));
+const OWNERS = [NO_SESSION, ...SESSIONS, CONTAINER_OWNER, ttlOwner(1000), UNKNOWN_MARKER];
 const ACLS = [null, [...READ_ACL_UNSAFE], [...CREATOR_ALL_ACL]];
 const MAX_INT = 2 ** 31 - 1;
-/** 2^30 overflows a signed 32-bit int when `stat` doubles it. */
-const COUNTS = [0, 1, 2, 3, 4, 2 ** 30, MAX_INT];
+/** 2^30 overflows a signed 32-bit int when `stat` doubles it. A negative count has wrapped around. */
+const COUNTS = [0, 1, 2, 3, 4, 2 ** 30, MAX_INT, -MAX_INT];
 const MAX_ZXID = 12;
 
 export interface Step {
@@ -143,7 +145,7 @@ function applyStep(fixture: Fixture, step: Step): unknown {
   const { attempt, test } = fixture;
   const { call, path, owner, data, acl, at, count, parentCVersion, session, paths } = step;
   const afterChange = <T>(result: T): T => {
-    for (const { stats } of fixture.events)
+    for (const { path, stats } of fixture.events)
       attempt.equal(stats, formatStats(test.tree, path), 'the state of the tree when the listener was notified');
     return result;
   };
@@ -163,7 +165,7 @@ function applyStep(fixture: Fixture, step: Step): unknown {
       // The nodes that the transaction does not list may be deleted in any order, after the listed ones.
       const rest = fixture.events.splice(fixture.events.findLastIndex((event) => paths?.includes(event.path)) + 1);
       fixture.events.push(...rest.sort((a, b) => a.path.localeCompare(b.path)));
-      return unlisted.toSorted();
+      return afterChange(unlisted.toSorted());
     }
   }
 }

@@ -29,7 +29,9 @@ class TreeBuilder {
   }
 
   closeSession(owner: SessionId): void {
-    this.tree.killSession(owner, [...this.tree.ephemerals(owner)], zxid(++this.lastZxid));
+    // Every other transaction has no list of paths.
+    const paths = owner % 2n === 0n ? [...this.tree.ephemerals(owner)] : null;
+    this.tree.killSession(owner, paths, zxid(++this.lastZxid));
   }
 }
 

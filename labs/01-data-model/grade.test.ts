@@ -1,6 +1,7 @@
 /** The checks for lab 01, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { zxid } from '#06-network-protocol/ids.js';
 import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { TREE_COMPARISON } from './grade-calls.js';
@@ -134,6 +135,10 @@ unit({ gap: '01.4', name: "a delete is reflected in the parent's Stat", invarian
   tree.expectPaths('/payout', '/payout/b');
   tree.expectStat('/payout', { numChildren: 1, cversion: 3, pzxid: 4 });
   tree.expectStat('/payout', { mzxid: 1, mtime: 1000, version: 0, aversion: 0 });
+  const highZxid = zxid(2n ** 60n + 1n);
+  attempt.record(`deleteNode('/payout/b') in transaction ${highZxid}`);
+  tree.tree.deleteNode('/payout/b', highZxid);
+  tree.expectStat('/payout', { pzxid: highZxid });
 });
 
 // ---------------------------------------------------------------------------------------- 01.5 closing a session

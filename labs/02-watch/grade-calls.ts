@@ -1,7 +1,7 @@
 /** The differential check for lab 02: every watch operation, in random order. */
 import { inspect } from 'node:util';
 import { parentPath } from '#01-data-model/znode/node-path.js';
-import type { TreeWatches, Watcher, WatchManager } from '#02-watch/watch-manager.js';
+import type { TreeWatches, Watcher, WatcherType, WatchManager } from '#02-watch/watch-manager.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import { zxid } from '#06-network-protocol/ids.js';
@@ -9,7 +9,7 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';
 import { withDisplayName } from '../runner/report/format-value.js';
-import { Listener, namesOf } from './grade-watchers.js';
+import { expectNoReference, Listener, namesOf } from './grade-watchers.js';
 
 type WatchModule = typeof import('#02-watch/watch-manager.js');
 
@@ -23,6 +23,7 @@ const GAPS = {
   addOneShot: '02.5',
   addPersistent: '02.5',
   addRecursive: '02.5',
+  removeType: '02.5',
   nodeCreated: '02.5',
   nodeDeleted: '02.5',
   dataChanged: '02.5',
@@ -36,7 +37,7 @@ const MANAGER_CALLS: readonly Call[] = [
 ];
 const TREE_CALLS: readonly Call[] = [
   ...(['addOneShot', 'addOneShot', 'addOneShot', 'addPersistent', 'addRecursive'] as const),
-  ...(['nodeCreated', 'nodeDeleted', 'dataChanged'] as const),
+  ...(['removeType', 'nodeCreated', 'nodeDeleted', 'dataChanged'] as const),
 ];
 
 const NAMES = ['bob', 'carol', 'dave'];
@@ -44,6 +45,7 @@ const PATHS = ['/a', '/a/b', '/a/b/c', '/ab'];
 const [STANDARD, PERSISTENT, RECURSIVE] = [1, 2, 4];
 const MODES = [STANDARD, PERSISTENT, RECURSIVE];
 const MODE_MASKS = [1, 2, 3, 4, 5, 6, 7];
+const WATCHER_TYPES: readonly WatcherType[] = [1, 2, 3, 4, 5];
 
 /** Each sequence concentrates on one object, and some on two paths, so that its watches overlap. */
 interface Config {
@@ -75,6 +77,8 @@ interface Step {
   readonly mode: number;
   /** A mask of modes, for `contains` and `remove`. */
   readonly modes: number;
+  /** The watches to remove from the tree. */
+  readonly type: WatcherType;
   /** The watchers to suppress in `trigger`. */
   readonly suppressed: readonly string[];
   /** Which of the tree's watch sets to use. */
@@ -99,6 +103,7 @@ export const WATCH_COMPARISON: ComparisonSpec<WatchModule, Fixture, Step, Config
       name: oneOf(random, NAMES),
       mode: oneOf(random, MODES),
       modes: oneOf(random, MODE_MASKS),
+      type: oneOf(random, WATCHER_TYPES),
       suppressed: NAMES.filter(() => random.integer(4) === 0),
       set: oneOf(random, ['data', 'children']),
     };
@@ -127,7 +132,7 @@ class Fixture {
   }
 
   apply(step: Step): unknown {
-    const { call, path, name, mode, modes, suppressed, set } = step;
+    const { call, path, name, mode, modes, type, suppressed, set } = step;
     const { attempt, watches, tree } = this;
     const watcher = this.listener(name);
     const eventZxid = zxid(++this.lastZxid);
@@ -141,10 +146,14 @@ class Fixture {
       case 'remove':
         return watches.remove(path, watcher, modes);
       case 'removeWatcher':
-        return watches.removeWatcher(watcher);
-      case 'watchersOf':
+        watches.removeWatcher(watcher);
+        return expectNoReference(attempt, watches, watcher);
+      case 'watchersOf': {
+        const previous = this.lastWatchers;
         this.lastWatchers = watches.watchersOf(path);
+        attempt.assert(this.lastWatchers !== previous, 'a new set', 'the set that the previous call returned');
         return namesOf(this.lastWatchers);
+      }
       case 'trigger': {
         this.recordEvents((notified) => {
           reach(WATCH_SITUATIONS.watchedAgain);
@@ -159,6 +168,8 @@ class Fixture {
       case 'addPersistent':
       case 'addRecursive':
         return tree[call](path, watcher);
+      case 'removeType':
+        return tree.remove(path, type, watcher);
       case 'nodeCreated':
       case 'nodeDeleted':
         this.recordEvents(() => {});

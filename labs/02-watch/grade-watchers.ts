@@ -1,9 +1,10 @@
 /** A named `Watcher` for the unit checks that records the events it receives. */
 import { inspect } from 'node:util';
-import type { Watcher } from '#02-watch/watch-manager.js';
+import type { Watcher, WatchManager } from '#02-watch/watch-manager.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { EventType } from '#06-network-protocol/event-types.js';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 
 export class Listener implements Watcher {
   readonly name: string;
@@ -47,6 +48,17 @@ export const listeners = (...names: string[]): Listener[] => names.map((name) =>
 
 /** The watchers' names, for failure messages. */
 export const namesOf = (watchers: Iterable<Watcher>): string[] => [...watchers].map((each) => (each as Listener).name);
+
+/** Searches the manager's fields, because no public method reveals a leaked connection. */
+export function expectNoReference(attempt: Attempt, watches: WatchManager, closed: Listener): void {
+  const reachable = new Set<object>([watches]);
+  for (const holder of reachable) {
+    if (holder instanceof Listener || ArrayBuffer.isView(holder)) continue;
+    const values: unknown[] = holder instanceof Map || holder instanceof Set ? [...holder] : Object.values(holder);
+    for (const value of values) if (typeof value === 'object' && value !== null) reachable.add(value);
+  }
+  attempt.equal(reachable.has(closed), false, `whether the manager still has a reference to ${closed.name}`);
+}
 
 export const EVENT_ZXID = zxid(7n);
 

@@ -11,6 +11,8 @@ const PATHS_PER_WATCHER = 5;
 const POPULAR_PATHS = ['/config', '/config/banks', '/config/banks/europe'];
 
 const watchersOf = (count: number): Watcher[] => Array.from({ length: count }, () => ({ process() {} }));
+/** Has a watch on every path under /there in each prepopulated manager. */
+const BUSY_WATCHER: Watcher = { process() {} };
 const pathsUnder = (parent: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${parent}/node${index}`);
 
@@ -25,6 +27,7 @@ function managerWith(count: number, mode: number): WatchManager {
     for (const [index, watcher] of watchersOf(count).entries()) {
       for (let i = 0; i < PATHS_PER_WATCHER; i++) manager.add(`/there/${(index * 7 + i) % count}`, watcher, mode);
       for (const path of POPULAR_PATHS) manager.add(path, watcher, mode);
+      manager.add(`/there/${index}`, BUSY_WATCHER, mode);
     }
   }
   managers.set(key, manager);
@@ -69,17 +72,20 @@ export default [
     limit: 1.5,
     prepare: (size) => {
       const [oneShots, recursives] = [managerWith(size, WatchMode.standard), managerWith(size, WatchMode.recursive)];
-      const [watcher] = watchersOf(1) as [Watcher];
+      const [watcher, closed] = watchersOf(2) as [Watcher, Watcher];
       // A recursive watch that has been removed no longer justifies a look at the ancestors.
-      oneShots.add('/payout', watcher, WatchMode.recursive);
-      oneShots.remove('/payout', watcher);
       oneShots.add('/payout', watcher);
+      for (const each of [watcher, watcher, closed]) oneShots.add('/payout', each, WatchMode.recursive);
+      oneShots.remove('/payout', watcher, WatchMode.recursive);
+      oneShots.removeWatcher(closed);
+      oneShots.add('/payout', closed, WatchMode.recursive);
+      oneShots.remove('/payout', closed);
       const unrelatedPaths = pathsUnder('/payout', size);
       const pathsUnderPopular = pathsUnder(POPULAR_PATHS.at(-1) as string, size);
       return () => {
         for (const manager of [oneShots, recursives]) {
           for (const path of unrelatedPaths) {
-            manager.add(path, watcher);
+            manager.add(path, BUSY_WATCHER);
             fire(manager, path);
             // The one-shot watch is gone, so this event matches nothing.
             fire(manager, path);

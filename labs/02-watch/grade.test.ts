@@ -6,7 +6,7 @@ import { CREATOR_ALL_ACL } from '#06-network-protocol/znode/acls.js';
 import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { WATCH_COMPARISON, WATCH_SITUATIONS } from './grade-calls.js';
 import { ONE_SHOT, PERSISTENT_KINDS, WatchingClients } from './grade-clients.js';
-import { EVENT_ZXID, type Listener, listeners, namesOf } from './grade-watchers.js';
+import { EVENT_ZXID, expectNoReference, type Listener, listeners, namesOf } from './grade-watchers.js';
 
 const { standard, persistent, recursive } = WatchMode;
 const { NodeDataChanged } = EventType;
@@ -79,21 +79,9 @@ unit(
     watches.removeWatcher(bob);
     attempt.equal(countsOf(watches), { watchCount: 1, pathCount: 1, watcherCount: 1 }, 'the counts');
     attempt.equal(watches.contains('/payout', carol), true);
-    attempt.record('1000 connections each watch /payout and then close');
-    const before = entriesIn(watches);
-    for (const connection of listeners(...Array.from({ length: 1000 }, (_, i) => `client${i}`))) {
-      watches.add('/payout', connection);
-      watches.removeWatcher(connection);
-    }
-    attempt.equal(entriesIn(watches) - before, 0, 'the number of table entries that they leave behind');
+    expectNoReference(attempt, watches, bob);
   },
 );
-
-/** Counts the entries of every Map and Set in the manager, because no public method reveals a leaked connection. */
-function entriesIn(watches: WatchManager): number {
-  const tables = Object.values(watches).filter((table) => table instanceof Map || table instanceof Set);
-  return tables.reduce((sum, { size }) => sum + size, 0);
-}
 
 // ----------------------------------------------------------------------------- 02.3 finding a path's watchers
 

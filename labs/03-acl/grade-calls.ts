@@ -37,6 +37,10 @@ const STORED_IDS: readonly Id[] = [
   login('w1'),
   login('w1'),
   login('w2'),
+  login(''),
+  login('ops@example.com'),
+  { scheme: 'world', id: 'me' },
+  { scheme: 'sasl', id: 'anyone' },
   network('10.0.0.0/8'),
   network('10.0.0.8'),
   network('fd00:0:0:0:0:0:0:0/8'),
@@ -52,7 +56,6 @@ const REQUESTED_IDS: readonly Id[] = [
   AUTH,
   { scheme: 'auth', id: 'w3' },
   { scheme: 'auth', id: null },
-  { scheme: 'world', id: 'me' },
   { scheme: 'world', id: null },
   { scheme: 'digest', id: 'w1' },
   { scheme: 'digest', id: '' },
@@ -108,9 +111,9 @@ export const ACCESS_COMPARISON: ComparisonSpec<AccessModule, Fixture, Step, Serv
 };
 
 function generateAcl(random: SeededRandom, call: Step['call']): ACL[] {
-  const generate = (length: number, ids: readonly Id[], perms = PERMS): ACL[] =>
+  const generate = (length: number, ids: readonly Id[], perms = [0, ...PERMS]): ACL[] =>
     Array.from({ length }, () => entry(oneOf(random, perms), oneOf(random, ids)));
-  if (call === 'permits' || call === 'redactFor') return generate(random.integer(4), STORED_IDS, [0, ...PERMS]);
+  if (call === 'permits' || call === 'redactFor') return generate(random.integer(4), STORED_IDS);
   if (call === 'expandEntry') return generate(1, REQUESTED_IDS);
   // An ACL is never both too large and malformed, because the contract does not say which error it then gets.
   switch (random.integer(6)) {

@@ -32,6 +32,8 @@ const DIGEST_CLIENTS: readonly Identities[] = [
   clientOf('w1'),
   clientOf('w2', 'w1'),
   [...clientOf(), { scheme: 'super', id: '' }, login('super')],
+  // The requests that the server issues itself have no identities.
+  [],
 ];
 
 export const SERVERS: readonly Server[] = [
@@ -43,10 +45,12 @@ export const SERVERS: readonly Server[] = [
       [...clientOf(), RACK],
       [...clientOf(), CERTIFICATE],
       [...clientOf(), PRINCIPAL],
+      [...clientOf(), { ...CERTIFICATE, scheme: 'super' }, CERTIFICATE],
       [...clientOf('w1'), CERTIFICATE, PRINCIPAL, RACK],
       [ipIdentity('fd00:0:0:0:0:0:0:7'), { scheme: 'sasl', id: 'super' }],
     ],
   },
-  { description: 'digest disabled', settings: { digestSchemeEnabled: false }, clients: [clientOf()] },
+  // A follower with other settings can forward a request with an identity of a scheme that this server does not know.
+  { description: 'digest disabled', settings: { digestSchemeEnabled: false }, clients: [clientOf(), clientOf('w1')] },
   { description: 'skipACL=yes', settings: { skipAcl: true }, clients: DIGEST_CLIENTS },
 ];

@@ -32,11 +32,13 @@ const ROUND_TRIP = 'Reading returns the values that were written.';
 // ------------------------------------------------------------------------------------- 04.1 grow the buffer
 
 unit({ gap: '04.1', name: 'growing the buffer preserves its contents', invariant: OUTPUT_IS_PRESERVED }, (attempt) => {
-  const archive = attempt.construct('archive', BinaryOutputArchive, 4);
-  archive.writeInt(1);
-  archive.writeInt(2);
-  archive.writeByte(3);
-  attempt.equal(toHex(archive.bytes()), '00 00 00 01 00 00 00 02 03');
+  for (const capacityBytes of [4, 1, 0]) {
+    const archive = attempt.construct('archive', BinaryOutputArchive, capacityBytes);
+    archive.writeInt(1);
+    archive.writeInt(2);
+    archive.writeByte(3);
+    attempt.equal(toHex(archive.bytes()), '00 00 00 01 00 00 00 02 03');
+  }
 });
 
 unit(
@@ -219,7 +221,7 @@ unit(
 unit(
   {
     gap: '04.5',
-    name: 'a truncated vector is an error, but one that is not fully buffered is not',
+    name: 'a truncated or invalid vector is an error, but one that is not fully buffered is not',
     invariant: NO_READ_PAST_END,
   },
   (attempt) => {
@@ -229,6 +231,17 @@ unit(
       'end-of-data',
       'the reason of the error from readVector()',
     );
+    const invalid = attempt.construct('archive', BinaryInputArchive, fromHex('00000001 fffffffe'));
+    attempt.equal(
+      reasonOf(() => invalid.readVector((from) => from.readString())),
+      'unreasonable-length',
+      "the reason of the error from readVector(), if an element's length is invalid",
+    );
+    attempt.record('call readVector with a readElement that throws a RangeError');
+    const reject = (): never => {
+      throw new RangeError('invalid element');
+    };
+    attempt.throws(() => new BinaryInputArchive(fromHex('00000001 00')).readVector(reject), RangeError);
     attempt.record('call readVector on a file that is buffered 8 bytes at a time');
     const file = bufferSource('file', fromHex('00000014', '01'.repeat(20)));
     const fromFile = new SourceInputArchive(file, undefined, 8);

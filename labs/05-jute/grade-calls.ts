@@ -108,7 +108,7 @@ interface Fixture {
 export const COMPILER_COMPARISON: ComparisonSpec<CompilerModule, Fixture, Step> = {
   setup: (module, attempt) => ({ module, attempt }),
   generate: (random) => {
-    // Inject at most one mistake, because with two it is unspecified which is reported.
+    // Inject at most one mistake, because with two in one field it can be unspecified which is reported.
     const mistake = oneOf(random, ['none', 'replacement', 'replacement', 'type', 'name']);
     const call = oneOf(random, CALLS);
     // The generator gets only types that the parser has accepted.
@@ -122,7 +122,7 @@ export const COMPILER_COMPARISON: ComparisonSpec<CompilerModule, Fixture, Step> 
       isQualified: random.integer(3) === 0,
       comments: oneOf(random, COMMENTS),
       className: oneOf(random, ['Payout', 'Payout', 'Account', 'Worker']),
-      next: oneOf(random, ['end', '']),
+      next: oneOf(random, ['end', '', ';']),
       replacement: mistake === 'replacement' ? oneOf(random, REPLACEMENT_TOKENS) : null,
       replacedIndex: random.integer(100),
     };
@@ -235,8 +235,9 @@ function textOf(step: Step): string {
     ...(has('after') ? ['// after\n'] : []),
   ]);
   const classComment = has('above') ? ['// A class.\n'] : [];
-  const parts =
-    call === 'record' ? [...classComment, 'class', className, '{', ...fields.flat(), '}'] : (fields[0] ?? []);
+  const stray = has('inside') ? ['// after a brace\n'] : [];
+  const body = ['{', ...stray, ...fields.flat(), '}', ...stray];
+  const parts = call === 'record' ? [...classComment, 'class', className, ...body] : (fields[0] ?? []);
   const tokenIndexes = parts.flatMap((part, index) => (part.includes('//') ? [] : [index]));
   const text =
     replacement === null ? parts : parts.with(tokenIndexes[replacedIndex % tokenIndexes.length] as number, replacement);

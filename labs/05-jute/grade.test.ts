@@ -130,12 +130,16 @@ unit({ gap: '05.3', name: 'a parsed class is added to the symbol table', invaria
 });
 
 unit(
-  { gap: '05.3', name: 'an incomplete field or class is reported at the unexpected token', invariant: ERROR_POSITION },
+  { gap: '05.3', name: 'an invalid field or class is reported at the first invalid token', invariant: ERROR_POSITION },
   (attempt) => {
     expectError(attempt, 'field', 'int batch }', 11);
     expectError(attempt, 'field', 'int ;', 5);
     expectError(attempt, 'record', 'class Payout { }', 16);
     expectError(attempt, 'record', 'class Payout int batch; }', 14);
+    expectError(attempt, 'field', 'int last.batch;', 9);
+    expectError(attempt, 'record', 'class bank.Payout { int batch; }', 11);
+    expectError(attempt, 'record', 'class Payout { int a; int a; int ; }', 27);
+    expectError(attempt, 'record', 'class Payout { int a; int b; int b; int a; }', 34);
   },
 );
 

@@ -84,6 +84,8 @@ export class StreamReceiver {
       if (!this.readFrame()) break;
     }
     parser.saveRemainder();
+    const original = stream.bytes.subarray(this.arrivedBytes - chunk.length, this.arrivedBytes);
+    attempt.assert(chunk.equals(original), 'an unchanged chunk, because the caller owns it', 'a modified chunk');
     // The network layer reuses the chunk's memory.
     chunk.fill(0xdb);
     const unreadBytes = this.arrivedBytes - this.parsedBytes;

@@ -91,6 +91,11 @@ unit({ gap: '06.2', name: 'a partial frame after a complete one is buffered', in
   attempt.equal(parser.bufferedBytes, 5);
   parser.push(fromHex('63'));
   attempt.equal(framesOf(parser), ['62 63'], 'the frames');
+  parser.saveRemainder();
+  // `append` is private, and `push` always passes the offset 0.
+  (parser as unknown as { append(chunk: Buffer, from: number): void }).append(fromHex('eeee 00000001'), 2);
+  parser.push(fromHex('64'));
+  attempt.equal(framesOf(parser), ['64'], 'the frames');
 });
 
 // --------------------------------------------------------------------------------------------- 06.3 writing steps
@@ -146,6 +151,10 @@ unit(
       `${previousSteps.length}: type ${type}, ${archive.readInt()}`;
     attempt.equal(read(archive, readStep), ['0: type 1, 7', '1: type 5, 8']);
     attempt.equal(archive.readInt(), 42, 'the int after the steps');
+    const stepCount = 15_000;
+    attempt.record(`readSteps: ${stepCount} steps without records`);
+    const large = new BinaryInputArchive(fromHex('0000000100ffffffff'.repeat(stepCount), LAST_HEADER));
+    attempt.equal(readSteps(large, (type) => type).length, stepCount, 'the number of steps');
   },
 );
 

@@ -66,6 +66,7 @@ const WATCH_ACTIONS = weighted({
   call: 4,
   send: 3,
   reply: 14,
+  replyEarly: 2,
   fail: 1,
   failNext: 1,
   watch: 3,
@@ -73,7 +74,7 @@ const WATCH_ACTIONS = weighted({
   reconnect: 7,
 });
 const PATHS = ['/a', '/b', '/c'];
-const MAX_XID = 2 ** 31 - 2;
+export const MAX_XID = 2 ** 31 - 2;
 
 interface Config {
   readonly actions: readonly Action[];
@@ -189,7 +190,7 @@ class Client {
       case 'call':
         return harness.call(...Array.from({ length: count }, () => this.nextCallName()));
       case 'callInvalid':
-        return harness.callInvalid(this.nextCallName());
+        return harness.callInvalid(this.nextCallName(), new TypeError('not a number'));
       case 'cancel':
         // The newest call, or one of the two oldest in flight.
         return harness.cancel(harness.unanswered[count - 2]?.name ?? `call ${this.callCount}`);

@@ -32,7 +32,7 @@ export interface SentRequest {
 
 export interface Reply {
   /** The zxid in the reply header. */
-  readonly zxid?: number;
+  readonly zxid?: number | bigint;
   readonly err?: ErrorCode;
   /** Whether the body is truncated. */
   readonly isTruncated?: boolean;
@@ -75,10 +75,10 @@ export class PipelineHarness {
   }
 
   /** Queues a request that throws when it is serialized. */
-  callInvalid(name: string): void {
+  callInvalid(name: string, error: Error): void {
     this.attempt.record(`the application calls ${name} with an argument that cannot be serialized`);
     this.add(name, () => {
-      throw new RangeError('invalid number');
+      throw error;
     });
   }
 
@@ -134,10 +134,10 @@ export class PipelineHarness {
     this.requests.fail(code);
   }
 
-  failNext(): void {
-    this.attempt.record("failNext(ConnectionLoss, 'the reply is too large')");
+  failNext(code: ErrorCode = ErrorCode.ConnectionLoss): void {
+    this.attempt.record(`failNext(${errorCodeName(code)}, 'the reply is too large')`);
     this.unanswered.shift();
-    this.requests.failNext(ErrorCode.ConnectionLoss, 'the reply is too large');
+    this.requests.failNext(code, 'the reply is too large');
   }
 
   /** Fires the watch on a path, if there is one. The event is delivered at the end of the turn. */

@@ -4,7 +4,7 @@ import { ProtocolError } from '#10-client-cnxn/client-errors.js';
 import * as submission from '#10-client-cnxn/outstanding-requests.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
-import { REQUESTS_COMPARISON, SITUATIONS } from './grade-calls.js';
+import { MAX_XID, REQUESTS_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { checkNoChangeIsMissed, checkOutcomesAreAccurate, checkRepliesMatchCalls } from './grade-clients.js';
 import { PipelineHarness } from './grade-requests.js';
 import { CALL_SITUATIONS, CALLS_SEARCH, WATCH_SITUATIONS, WATCHES_SEARCH } from './grade-search.js';
@@ -27,9 +27,13 @@ unit({ gap: '10.1', name: 'requests are sent in call order with increasing xids'
   harness.call('c');
   harness.send();
   harness.expectSent('a', 'b', 'c');
+  attempt.record(`this.xid reaches ${MAX_XID - 1}`);
+  Object.assign(harness.requests, { xid: MAX_XID - 1 });
+  harness.call('d', 'e');
+  harness.send();
   attempt.equal(
     harness.unanswered.map(({ xid }) => xid),
-    [1, 2, 3],
+    [1, 2, 3, MAX_XID, 1],
     'the xids',
   );
   attempt.equal(harness.requests.hasInFlight, true, 'hasInFlight');
@@ -64,7 +68,7 @@ unit(
   { gap: '10.1', name: 'a request that cannot be serialized fails without affecting the others', invariant: IN_ORDER },
   (attempt) => {
     const harness = createHarness(attempt);
-    harness.callInvalid('a');
+    harness.callInvalid('a', new RangeError('invalid number'));
     harness.call('b');
     harness.send();
     harness.expectDelivered('a: RangeError: invalid number');
@@ -86,6 +90,11 @@ unit(
     harness.expectDelivered('b: NoNode, notDone');
     attempt.equal(harness.requests.hasInFlight, false, 'hasInFlight');
     attempt.equal(String(harness.requests.lastZxidSeen), '8', 'lastZxidSeen');
+    const highZxid = 2n ** 60n + 1n;
+    harness.call('c');
+    harness.send();
+    harness.reply({ zxid: highZxid });
+    attempt.equal<bigint>(harness.requests.lastZxidSeen, highZxid, 'lastZxidSeen');
   },
 );
 
@@ -128,6 +137,8 @@ unit(
     harness.failNext();
     harness.expectDelivered('a: ConnectionLoss: the reply is too large, unknown');
     attempt.equal(harness.requests.hasInFlight, true, 'hasInFlight');
+    harness.failNext(ErrorCode.MarshallingError);
+    harness.expectDelivered('b: MarshallingError: the reply is too large, unknown');
   },
 );
 

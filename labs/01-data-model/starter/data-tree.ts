@@ -73,6 +73,9 @@ export class DataTree extends NodeStore {
    * During replay the node may already exist. Its parent may still be out of date, and its ACL id may be stale. In that
    * case the parent is updated and the node's ACL is replaced (`replaceAcl`) before NodeExists is thrown; the rest of
    * the node is left unchanged.
+   *
+   * The listener is notified only of a new node, once the change is complete. The cost must not depend on the number of
+   * other nodes.
    * @param stat the stat of the new node; its czxid is the zxid of the transaction
    * @param parentCVersion the parent's new cversion; -1 (in logs written before 3.4) means its current cversion plus
    * one
@@ -93,7 +96,8 @@ export class DataTree extends NodeStore {
 
   /**
    * Replaces a node's data, sets its version, and records the zxid and time of the modification, even if the node is
-   * newer than the transaction. The parent does not change.
+   * newer than the transaction. The parent does not change. The listener is notified once the change is complete. The
+   * cost must not depend on the number of other nodes.
    * @param version the node's new version
    * @param timeMs wall-clock time of the transaction
    * @throws {KeeperException} NoNode if the node does not exist
@@ -122,6 +126,9 @@ export class DataTree extends NodeStore {
    * During replay the node may already be gone while its parent is still out of date, so the parent is updated even
    * then. The listener receives the ACLs that the node and its parent had. Note that an ACL is evicted from the cache
    * when the last node that uses it is removed.
+   *
+   * The listener is notified only if the node existed, once the change is complete. The cost must not depend on the
+   * number of nodes outside its subtree.
    * @throws {KeeperException} NoNode if the parent or the node does not exist
    * @apache server.DataTree#deleteNode
    * @lab 01.4
@@ -133,7 +140,8 @@ export class DataTree extends NodeStore {
   /**
    * Deletes the ephemeral nodes of a closed session as `deleteNode` does, in the order that the transaction lists them.
    * During replay some of them may already be gone, which is not an error. Any node that the session owns but the list
-   * omits is deleted too, after the listed ones and in any order, because nothing else would ever delete it.
+   * omits is deleted too, after the listed ones and in any order, because nothing else would ever delete it. The cost
+   * must not depend on the number of nodes that the session does not own.
    * @param paths the paths listed in the transaction; null if it has no list, which means all of the session's nodes,
    * in any order
    * @returns the paths that the session owned but the transaction did not list, in any order; empty if `paths` is

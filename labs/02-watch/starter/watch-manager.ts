@@ -52,7 +52,7 @@ export class WatchManager {
 
   /**
    * Registers a watch. The watcher keeps its existing watches on this path: adding the same mode again has no effect,
-   * and a different mode is held in addition.
+   * and a different mode is held in addition. The cost must not depend on the number of other watches.
    * @param mode a single `WatchMode` bit
    * @apache server.watch.WatchManager#addWatch
    * @lab 02.1

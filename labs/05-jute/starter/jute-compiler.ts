@@ -44,7 +44,9 @@ const MAP_SYNTAX = 'The syntax of a map is: map<key type, value type>';
  *
  * Every method throws a `JuteError` positioned at the first invalid token. There is one exception: if a field with a
  * duplicate name or a map key of an invalid type contains a second error, such as a missing semicolon, either error may
- * be reported.
+ * be reported. The wording of an error is up to you.
+ *
+ * The cost of parsing a class must not depend on the number of other classes.
  */
 export class RecordParser {
   private readonly tokens: TokenReader;
@@ -87,8 +89,8 @@ export class RecordParser {
    * `org.apache.zookeeper.data.Id`. A name without dots refers to the current module, never to another one. The
    * returned type references the declaration object from the symbol table, not a copy.
    * @param module the name of the module being parsed
-   * @throws {JuteError} the result of `symbols.unknownTypeError`, at the first token of the name, if the record is
-   * unknown
+   * @throws {JuteError} at the first token of the name, if the record is unknown; `symbols.unknownTypeError` creates
+   * such an error
    * @lab 05.2
    */
   recordType(module: string): Type {

@@ -80,7 +80,7 @@ export interface SessionHistory {
  * issued, whether the session is open or closed. Otherwise it may be any of this server's IDs that is higher than them.
  *
  * IDs issued by other servers do not affect the result. The history may contain as many sessions as the ensemble has
- * clients.
+ * clients, so the cost must not be quadratic in their number.
  *
  * @param nowMs Unix time in milliseconds
  * @param serverId 0 to 255
