@@ -14,7 +14,7 @@ import { isExternallyManaged } from '#runtime/node/externally-managed.node.js';
 export const absolutePath = (path: string): string => resolve(path).replaceAll(sep, '/');
 
 const OPEN_FLAGS = { read: 'r', write: 'r+', create: 'w+' } as const;
-/** Windows cannot open a directory to fsync it, and persists directory entries without one. */
+/** Windows cannot fsync a directory, and persists directory entries without one. */
 const CAN_SYNC_DIRECTORIES = process.platform !== 'win32';
 
 const permissionsLike = (template: fs.Stats | null): number =>
@@ -59,11 +59,10 @@ export class RealDisk implements Disk {
   }
 
   syncDirectory(directory: string): void {
-    if (!CAN_SYNC_DIRECTORIES) return;
     withDiskError('sync directory', directory, () => {
       const fd = fs.openSync(directory, 'r');
       try {
-        fs.fsyncSync(fd);
+        if (CAN_SYNC_DIRECTORIES) fs.fsyncSync(fd);
       } finally {
         fs.closeSync(fd);
       }
@@ -107,11 +106,10 @@ export class RealDisk implements Disk {
   }
 
   async syncDirectoryAsync(directory: string): Promise<void> {
-    if (!CAN_SYNC_DIRECTORIES) return;
     await withDiskErrorAsync('sync directory', directory, async () => {
       const fd = await promisify(fs.open)(directory, 'r');
       try {
-        await promisify(fs.fsync)(fd);
+        if (CAN_SYNC_DIRECTORIES) await promisify(fs.fsync)(fd);
       } finally {
         fs.closeSync(fd);
       }

@@ -50,7 +50,7 @@ describe.skipIf(process.platform === 'win32')('a lookup process', () => {
     expect(await lookups.lookup('healthy.test', 0)).toEqual(HEALTHY);
   });
 
-  test.each(['/no/such/node', '/bin/true'])('returns null if it cannot be started from %s', async (path) => {
+  test.each(['/no/such/node', '/usr/bin/true'])('returns null if it cannot be started from %s', async (path) => {
     expect(await start(path).lookups.lookup('healthy.test', 0)).toBeNull();
   });
 
