@@ -135,8 +135,13 @@ export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspa
   for (const name of COPIED_PATHS) {
     copyTree(join(from, name), join(root, name), (path) => !learnerFiles.has(path) && basename(path) !== PROGRESS_DIR);
   }
-  for (const name of LINKED_PATHS) {
-    if (existsSync(join(from, name))) symlinkSync(join(from, name), join(root, name), 'junction');
+  for (const name of LINKED_PATHS.filter((path) => existsSync(join(from, path)))) {
+    try {
+      symlinkSync(join(from, name), join(root, name), 'junction');
+    } catch {
+      // On Windows, a junction needs NTFS, and cannot lead to a network share.
+      copyTree(join(from, name), join(root, name));
+    }
   }
   return Object.assign(new Workspace(root), {
     [Symbol.dispose]: () => removeTree(root),
