@@ -1,6 +1,6 @@
 /** Tests which processes stop with npm. packaging.test.ts stops a real server this way. */
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buildSync } from 'esbuild';
@@ -27,7 +27,9 @@ describe.skipIf(!isLinux)('after npm has exited', { timeout: HANG_TIMEOUT_MS }, 
     const cwd = testDirectory();
     writeFileSync(join(cwd, 'package.json'), JSON.stringify({ scripts: { start: script } }));
     writeFileSync(join(cwd, 'start.sh'), `#!/bin/sh\n${file}\n`, { mode: 0o755 });
-    const env = { ...process.env, SERVER: `node ${outfile}` };
+    // The shell would split a full path at its spaces.
+    copyFileSync(outfile, join(cwd, 'probe.cjs'));
+    const env = { ...process.env, SERVER: 'node probe.cjs' };
     const npm = spawnManaged('npm', ['start', '--silent', `--script-shell=${shell}`], { cwd, env });
     const lines = createInterface({ input: npm.stdout as NodeJS.ReadableStream })[Symbol.asyncIterator]();
     const pid = Number((await lines.next()).value);
