@@ -1,6 +1,7 @@
 /** `npm run lab`: lists the labs, and what is known about each of the learner's files as it is now. */
 import { existsSync } from 'node:fs';
 import { formatTable } from '#runtime/table.js';
+import type { LabManifest } from '../manifest.js';
 import { type Lab, projectWorkspace, type Workspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
@@ -36,8 +37,7 @@ export function list(labs: readonly Lab[], flags: ListFlags): void {
   const cells = rows.map((row) => [
     `${formatSymbol(row, theme)} ${theme.bold(row.number)}`,
     row.title,
-    row.state === 'not begun' ? `${row.effortMinutes.join(' to ')} min` : formatScore(row, row.of),
-    row.state === 'not begun' && row.after.length > 0 ? `after ${row.after.join(', ')}` : '',
+    row.state === 'not begun' ? formatEffort(row) : formatScore(row, row.of),
   ]);
   const lines = formatTable(cells, { indent: '  ' });
   const next = rows.find(({ state }) => state !== 'passed');
@@ -79,6 +79,10 @@ function formatSymbol({ state, outdated }: LabStatus, { symbols, good, warn, dim
   return (outdated === null ? good : warn)(symbols.passed);
 }
 
+function formatEffort({ effortMinutes, after }: Pick<LabManifest, 'effortMinutes' | 'after'>): string {
+  return `${effortMinutes.join(' to ')} min`.padEnd(16) + (after.length > 0 ? `after ${after.join(', ')}` : '');
+}
+
 function formatScore({ state, points, outdated, isUnsafe }: LabStatus, of: number): string {
   const suffix = isUnsafe ? ', unsafe' : '';
   switch (outdated) {
@@ -89,7 +93,7 @@ function formatScore({ state, points, outdated, isUnsafe }: LabStatus, of: numbe
     case 'file changed':
       return 'changed since graded';
     case 'checks changed':
-      return `${state === 'passed' ? 'passed' : 'failed'} earlier checks`;
+      return `${state === 'passed' ? 'passed' : 'failed'} earlier checks: ${points} points`;
     case 'partial run':
       return `fails a check${suffix}`;
   }
