@@ -38,6 +38,7 @@ unit(
     const queue = attempt.construct('queue', ExpiryQueue<string>, 1000, 0);
     attempt.equal(queue.bucketAfter(2000), 3000);
     attempt.equal(queue.bucketAfter(0), 1000);
+    attempt.equal(queue.bucketAfter(2000 - 2 ** -30), 2000);
   },
 );
 

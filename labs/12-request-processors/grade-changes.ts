@@ -104,7 +104,7 @@ export class ChangesUnderTest {
     this.changes.applied(txnZxid);
   }
 
-  /** Creates and deletes `count` nodes while always keeping one transaction outstanding. */
+  /** Creates and deletes `count` nodes, each of another session, while always keeping one transaction outstanding. */
   runWithoutIdling(count: number): void {
     this.attempt.record(
       `${count} times: a request adds /f<i> and fails, a transaction creates /n<i>, and the next deletes it; ` +
@@ -112,7 +112,8 @@ export class ChangesUnderTest {
     );
     for (let i = 1; i <= 2 * count; i++) {
       const txnZxid = this.next();
-      const record = newRecord(txnZxid, Number(txnZxid) * 1000, `/n${Math.ceil(i / 2)}`, null, null, NO_SESSION);
+      const node = Math.ceil(i / 2);
+      const record = newRecord(txnZxid, Number(txnZxid) * 1000, `/n${node}`, null, null, sessionId(BigInt(node)));
       record.exists = i % 2 === 1;
       if (record.exists) {
         this.changes.decide(() => {
@@ -146,20 +147,26 @@ export class ChangesUnderTest {
     if (actual !== version) this.attempt.fail(text(version), text(actual), `find('${path}')`);
   }
 
-  /** The number of records and map entries reachable from the object, whatever its fields are. */
+  /**
+   * The number of records and map entries reachable from the object, whatever its fields are, or the size of its
+   * largest array or set if that is higher.
+   */
   get retainedCount(): number {
     const seen = new Set<unknown>([this.tree]);
     const stack: unknown[] = [this.changes];
     let count = 0;
+    let largestSize = 0;
     for (let each = stack.pop(); each !== undefined; each = stack.pop()) {
       if (typeof each !== 'object' || each === null || seen.has(each)) continue;
       seen.add(each);
       if ('czxid' in each && 'zxid' in each) count++;
       if (each instanceof Map || each instanceof PathMap) count += each.size;
+      if (Array.isArray(each)) largestSize = Math.max(largestSize, each.length);
+      if (each instanceof Set) largestSize = Math.max(largestSize, each.size);
       const items = each instanceof Map || each instanceof Set ? each.values() : Object.values(each);
       for (const item of items) stack.push(item ?? null);
     }
-    return count;
+    return Math.max(count, largestSize);
   }
 
   private next(): Zxid {

@@ -24,15 +24,23 @@ function changesOverTree(): OutstandingChanges {
   return new OutstandingChanges(tree);
 }
 
-/** Prepares a request like a setData: looks up the node and adds a record for it. */
+/** Prepares a write like a setData: looks up the node and adds a record for it. */
+function prepareWrite(changes: OutstandingChanges, txnZxid: Zxid, isRejected: boolean): TxnBody {
+  const record = nextRecord(changes.require(paths[Number(txnZxid) % NODES] as string), txnZxid);
+  record.version++;
+  changes.add(record);
+  if (isRejected) throw REJECTION;
+  return SUCCESS_TXN;
+}
+
 function decideOne(changes: OutstandingChanges, txnZxid: Zxid, isRejected = false): void {
-  const path = paths[Number(txnZxid) % NODES] as string;
+  changes.decide(() => prepareWrite(changes, txnZxid, isRejected));
+}
+
+function decideMulti(changes: OutstandingChanges, txnZxid: Zxid, isRejected: boolean): void {
   changes.decide(() => {
-    const record = nextRecord(changes.require(path), txnZxid);
-    record.version++;
-    changes.add(record);
-    if (isRejected) throw REJECTION;
-    return SUCCESS_TXN;
+    const steps = changes.decideSteps([isRejected], (fails) => prepareWrite(changes, txnZxid, fails));
+    return { type: OpCode.multi, record: { steps } };
   });
 }
 
@@ -72,7 +80,7 @@ export default [
     gap: '12.4',
     name: 'a server that is never idle does not slow down',
     invariant: 'A record is kept until its transaction is applied, and no longer.',
-    points: 2,
+    points: 1,
     unit: 'transactions',
     sizes: [1000, 4000, 16_000],
     limit: 1.5,
@@ -84,6 +92,21 @@ export default [
           if (i > 8) changes.applied(zxid(BigInt(i - 8)));
         }
         changes.applied(zxid(BigInt(size)));
+      };
+    },
+  }),
+  slope({
+    gap: '12.3',
+    name: 'a multi takes constant time, regardless of the number of outstanding requests',
+    invariant: 'The work per request does not depend on the number of outstanding requests.',
+    points: 1,
+    unit: 'multis',
+    sizes: [1000, 4000, 16_000],
+    limit: 1.5,
+    prepare: (size) => {
+      const changes = changesOverTree();
+      return () => {
+        for (let i = 1; i <= size; i++) decideMulti(changes, zxid(BigInt(i)), i % 4 === 0);
       };
     },
   }),

@@ -226,7 +226,7 @@ unit(
     test.runWithoutIdling(10_000);
     attempt.equal(test.changes.count, 1, 'the number of records');
     const { retainedCount } = test;
-    const description = 'the number of retained records and map entries';
+    const description = 'the number of retained records, map entries or array slots';
     if (retainedCount > 10_000)
       attempt.fail(
         'at most 10000: those of one transaction, plus a bounded number not yet freed',

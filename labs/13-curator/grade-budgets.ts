@@ -10,7 +10,7 @@ const WORKERS = childPaths(`${ROOT}/w`, 5);
 /** So many that reading them in batches of a fixed size misses the budget. */
 const MANY_WORKERS = childPaths(`${ROOT}/w`, 500);
 
-/** Loads the tree, follows bursts of writes to its inner nodes, and reloads it after a reconnect. */
+/** Loads the tree, follows bursts of writes and a few creates and deletes, and reloads it after a reconnect. */
 export async function measureRequests(attempt: Attempt): Promise<number> {
   const server = createServer(attempt, WORKERS, 4);
   await connectAndRefresh(server);
@@ -19,6 +19,14 @@ export async function measureRequests(attempt: Attempt): Promise<number> {
       server.set(ROOT, `${write}`);
       server.set(WORKERS[burst % WORKERS.length] as string, `${write}`);
     }
+    await refresh(server);
+  }
+  for (const worker of WORKERS.slice(0, 2)) {
+    server.create(`${worker}/receipt`);
+    await refresh(server);
+    server.notify('NodeChildrenChanged', worker);
+    await refresh(server);
+    server.delete(`${worker}/receipt`);
     await refresh(server);
   }
   server.disconnect();

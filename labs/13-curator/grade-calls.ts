@@ -62,6 +62,7 @@ interface Config {
   readonly actions: readonly Action[];
   readonly root: string;
   readonly isOld: boolean;
+  readonly epoch?: bigint;
 }
 
 interface Step {
@@ -79,11 +80,12 @@ export const TREE_COMPARISON: ComparisonSpec<TreeModule, FakeServer, Step, Confi
     { actions: DIRECT_ACTIONS, root: ROOT, isOld: false },
     { actions: EVENT_ACTIONS, root: ROOT, isOld: false },
     { actions: EVENT_ACTIONS, root: ROOT, isOld: true },
-    { actions: EVENT_ACTIONS, root: '/', isOld: false },
+    // The zxids of this epoch need more than the 53 bits of a number.
+    { actions: EVENT_ACTIONS, root: '/', isOld: false, epoch: 1n << 28n },
   ],
   maxSteps: 30,
-  setup: (module, attempt, { root, isOld }) => {
-    const server = new FakeServer(attempt, module, { root, isOld });
+  setup: (module, attempt, { root, isOld, epoch = 0n }) => {
+    const server = new FakeServer(attempt, module, { root, isOld, epoch });
     for (const path of INITIAL_PATHS) server.create(absolute(root, path), '0');
     return server;
   },

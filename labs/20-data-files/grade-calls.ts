@@ -200,7 +200,8 @@ function resultOf(run: () => unknown): string {
   } catch (error) {
     if (error instanceof TxnLogError) {
       reachOutcome(error.reason);
-      return `${error.reason} at ${error.offsetBytes}`;
+      // The message describes the entry in the window and the tail, and then gives general advice.
+      return `${error.reason} at ${error.offsetBytes} (${error.message.split('. ', 1).join()})`;
     }
     if (error instanceof Error && error.message.includes('was not read to its end')) return 'no end';
     throw error;

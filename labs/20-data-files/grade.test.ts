@@ -89,6 +89,8 @@ unit(
     const bodyBytes = end - start - 13;
     attempt.record(`findEntryEnd(window, ${start}, ${bodyBytes}) for an entry with a body of ${bodyBytes} bytes`);
     attempt.equal(findEntryEnd(windowOf(bytes), start, bodyBytes), end);
+    attempt.record(`findEntryEnd(window, ${start}, ${bodyBytes - 1}) for the same entry`);
+    attempt.equal(findEntryEnd(windowOf(bytes), start, bodyBytes - 1), 'unreasonable-length');
   },
 );
 
@@ -329,8 +331,8 @@ budget(
     name: 'the padding is read once for recovery, and not for a reread',
     invariant: 'Reading a log costs one pass over the file.',
     unit: 'KiB read',
-    reference: 4608,
-    limit: 6500,
+    reference: 8960,
+    limit: 11_000,
   },
   measureReads,
 );

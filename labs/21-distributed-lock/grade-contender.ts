@@ -62,6 +62,7 @@ export class Contender {
     const lockNode = new LockNode(this.cnxn.client, lockSpec, { path, stat: (server.tree.get(path) as FakeNode).stat });
     this.track(lockNode.waitUntilAcquired(this.controller.signal), (isAcquired) => {
       if (isAcquired) this.onAcquired(lockNode);
+      else if (this.isExpired && !this.hasLostNode) this.fail('it throws SessionExpired', 'false');
       else this.finish('gets false', this.path === null, 'false only if its node is gone');
     });
     return lockNode;

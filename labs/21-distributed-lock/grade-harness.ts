@@ -128,11 +128,11 @@ export class LockHarness {
     await this.settle();
   }
 
-  /** Changes what every client may do with the directory's children. */
-  async setPermissions(perms: number, description: string): Promise<void> {
-    this.attempt.record(`the ACL of ${DIRECTORY} ${description}`);
+  /** Changes what every client may do with a node's children. */
+  async setPermissions(path: string, perms: number, description: string): Promise<void> {
+    this.attempt.record(`the ACL of ${path} ${description}`);
     const { client } = this.workers.values().next().value as Worker;
-    await this.zoo.settle(client.setACL(DIRECTORY, [{ perms, id: { scheme: 'world', id: 'anyone' } }]));
+    await this.zoo.settle(client.setACL(path, [{ perms, id: { scheme: 'world', id: 'anyone' } }]));
   }
 
   /** Takes the client from `connected` straight to `lost`, while its node stays in the queue. */
@@ -200,6 +200,12 @@ export class LockHarness {
   isSignalAborted(name: string): boolean {
     const { lockNode, state } = this.worker(name);
     return state === HOLDING && (lockNode?.signal.aborted ?? false);
+  }
+
+  /** Reads the signal of a holder once, as an application does that passes it to `fetch`. */
+  saveSignal(name: string): AbortSignal | undefined {
+    this.attempt.record(`${name} saves its signal`);
+    return this.worker(name).lockNode?.signal;
   }
 
   /** Whether the directory is a container node. */

@@ -1,5 +1,5 @@
 /** The checks of lab 21, in the order of the lab text. Each unit check depends only on its own gap and earlier ones. */
-import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import * as submission from '#21-distributed-lock/lock-internals.js';
@@ -9,6 +9,7 @@ import { measureHandoffs } from './grade-budgets.js';
 import { LOCK_COMPARISON, LOCK_SITUATIONS } from './grade-comparison.js';
 import { DIRECTORY, idOf, LockHarness } from './grade-harness.js';
 import { ORDERING_COMPARISON, ORDERING_SITUATIONS } from './grade-ordering.js';
+import { checkRepeatedFaults } from './grade-repeated-faults.js';
 import { ACQUIRE_SEARCH, ACQUIRE_SITUATIONS, WAIT_SEARCH, WAIT_SITUATIONS } from './grade-search.js';
 import {
   checkMutualExclusion,
@@ -112,14 +113,19 @@ unit(
 );
 
 unit(
-  { gap: '21.3', name: 'the end of the session aborts the signal of the holder', invariant: LOSS_IS_SIGNALED },
+  { gap: '21.3', name: 'the end of the session reaches the holder and the waiters', invariant: LOSS_IS_SIGNALED },
   async (attempt) => {
-    const harness = await createHarness(attempt, 'w1', 'w2');
-    for (const name of ['w1', 'w2']) await harness.joinAndWait(name);
+    const harness = await createHarness(attempt, 'w1', 'w2', 'w3');
+    for (const name of ['w1', 'w2', 'w3']) await harness.joinAndWait(name);
     await harness.closeClient('w1');
     attempt.equal(harness.isSignalAborted('w1'), true, 'whether the signal of w1 is aborted');
+    const signal = harness.saveSignal('w2');
     await harness.failAuthentication('w2');
-    attempt.equal(harness.isSignalAborted('w2'), true, 'whether the signal of w2 is aborted');
+    attempt.equal(signal?.aborted, true, 'whether the signal of w2 is aborted');
+    await harness.failAuthentication('w3').catch((error: unknown) => {
+      if (!(error instanceof KeeperException)) throw error;
+    });
+    attempt.equal(harness.isWaiting('w3'), false, 'whether w3 is still waiting');
   },
 );
 
@@ -167,7 +173,7 @@ unit(
   async (attempt) => {
     const harness = await createHarness(attempt, 'w1', 'w2');
     await harness.acquire('w1');
-    await harness.setPermissions(Perms.read, 'now forbids creating and deleting nodes');
+    await harness.setPermissions(DIRECTORY, Perms.read, 'now forbids creating and deleting nodes');
     const expectNoAuth = async (call: Promise<unknown>, subject: string): Promise<void> => {
       const outcome = await call.then(
         () => 'no error',
@@ -177,17 +183,21 @@ unit(
     };
     await expectNoAuth(harness.release('w1'), 'the result of release()');
     await expectNoAuth(harness.acquire('w2'), 'the result of acquireLock()');
+    const empty = await createHarness(attempt, 'w1');
+    await empty.setPermissions('/', Perms.read, `of a new server forbids creating ${DIRECTORY}`);
+    await expectNoAuth(empty.acquire('w1'), 'the result of acquireLock()');
   },
 );
 
 unit(
-  { gap: '21.4', name: 'a waiter whose node is deleted rejoins at the back', invariant: MUTUAL_EXCLUSION },
+  { gap: '21.4', name: 'a waiter rejoins at the back, and outlasts repeated faults', invariant: MUTUAL_EXCLUSION },
   async (attempt) => {
     const harness = await createHarness(attempt, 'w1', 'w2', 'w3');
     for (const name of ['w1', 'w2', 'w3']) await harness.acquire(name);
     await harness.deleteNode('w2');
     harness.expectStates({ w1: 'holds the lock', w2: 'waits', w3: 'waits' });
     attempt.equal(harness.contenders(), ['w1', 'w3', 'w2'], `the owners of the nodes in ${DIRECTORY}`);
+    await checkRepeatedFaults(attempt);
   },
 );
 

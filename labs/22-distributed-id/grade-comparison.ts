@@ -14,7 +14,7 @@ import { PrefetcherHarness, type SourceOptions } from './grade-prefetcher.js';
 /** Each is also a situation. */
 const FAULTS = {
   conflict: 'another client reserves IDs just before the write',
-  manyConflicts: 'other clients win many races in a row',
+  manyConflicts: 'another client wins the race for the next ID',
   lostRead: 'the connection breaks during the first request',
   lostCreate: 'the connection breaks while the node is created',
   lostWrite: 'the connection breaks before the write is applied',
@@ -57,7 +57,8 @@ const ACTIONS = [
   ...(['callAborted', 'waitForRefill'] as const),
 ];
 /** By the `count` of a step. The longest run exceeds any limit on retries that an answer is likely to choose. */
-const CONFLICTS_IN_A_ROW = [2, 3, 5, 12, 120];
+const FAULTS_IN_A_ROW = [1, 2, 5, 12, 120];
+const REPEATED_FAULTS: readonly Fault[] = ['manyConflicts', 'lostRead', 'lostCreate', 'lostWrite'];
 /** Far more than a reservation needs even then. */
 const MAX_REQUESTS = 2000;
 
@@ -163,8 +164,8 @@ async function reserve(fixture: Fixture, step: Step): Promise<unknown> {
     : step.fault === 'createRejection' && fixture.hasCalledReserve;
   fixture.hasCalledReserve = true;
   const fault = isHidden ? null : step.fault;
-  if (fault !== null) attempt.record(`during the next call, ${FAULTS[fault]}`);
-  const times = fault === 'manyConflicts' ? CONFLICTS_IN_A_ROW[step.count] : 1;
+  const times = fault !== null && REPEATED_FAULTS.includes(fault) ? FAULTS_IN_A_ROW[step.count] : 1;
+  if (fault !== null) attempt.record(`during the next call, ${FAULTS[fault]}${times === 1 ? '' : `, ${times} times`}`);
   const endlessRetries = new Promise<null>((resolve) => {
     Object.assign(pending, { fault, times, requests: 0, onEndlessRetries: () => resolve(null) });
   });

@@ -4,6 +4,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { queueMacrotask } from '#simulator/world/macrotask.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { withDisplayName } from '../runner/report/format-value.js';
 
 export type AllocatorModule = typeof import('#22-distributed-id/id-block-allocator.js');
@@ -121,6 +122,6 @@ const INSTANT_WORLD = {
       return { cancel: () => {} };
     },
   },
-  random: { integer: () => 0 },
+  random: new SeededRandom(1),
   log: { info: () => {}, warn: () => {}, error: () => {} },
 };

@@ -49,7 +49,8 @@ export async function checkBursts(attempt: SimulatedAttempt): Promise<void> {
   const owners = new Map<number, string>();
   let count = 0;
   for (let round = 0; round < 10; round++) {
-    const calls = Array.from({ length: 1 + attempt.random.integer(12) }, () => {
+    // The last burst needs more refills than an answer with a limit on them is likely to allow.
+    const calls = Array.from({ length: round === 9 ? 200 : 1 + attempt.random.integer(12) }, () => {
       const hasNoTimeout = attempt.random.integer(4) > 0;
       count++;
       return sequence.next(hasNoTimeout ? {} : { timeoutMs: 1 }).catch((error: unknown) => {

@@ -70,8 +70,6 @@ interface State {
   readonly attempt: Attempt;
   readonly harness: PoolHarness;
   isListEmpty: boolean;
-  /** Set once the contract has allowed two outcomes, after which the pools cannot be compared. */
-  mayDiverge: boolean;
 }
 
 export const POOL_COMPARISON: ComparisonSpec<PoolModule, State, Step, Config> = {
@@ -86,7 +84,7 @@ export const POOL_COMPARISON: ComparisonSpec<PoolModule, State, Step, Config> = 
   maxSteps: 40,
   setup: (module, attempt, { cooldownMs }) => {
     attempt.record(`the cooldown is ${cooldownMs} ms`);
-    return { attempt, harness: new PoolHarness(attempt, module, cooldownMs), isListEmpty: false, mayDiverge: false };
+    return { attempt, harness: new PoolHarness(attempt, module, cooldownMs), isListEmpty: false };
   },
   generate: (random, index, { workers, cooldownMs }) => ({
     action: index === 0 ? 'update' : oneOf(random, ACTIONS),
@@ -99,9 +97,8 @@ export const POOL_COMPARISON: ComparisonSpec<PoolModule, State, Step, Config> = 
     isSynchronous: random.integer(6) === 0,
   }),
   gapOf: ({ action }) => GAPS[action],
-  apply: (state, step) => (state.mayDiverge ? undefined : applyStep(state, step)),
-  observe: ({ harness, mayDiverge }) =>
-    mayDiverge ? {} : { members: harness.states, 'the members when run is called': harness.statesDuringRun },
+  apply: applyStep,
+  observe: ({ harness }) => ({ members: harness.states, 'the members when run is called': harness.statesDuringRun }),
   simplify: simplifyToward<Step>({
     list: ['listed'],
     ms: 1,
@@ -178,8 +175,10 @@ async function endCall(state: State, ending: Ending, callIndex: number): Promise
   }
   const result = await harness.end(ending, callIndex);
   if (isLateSuccess && isProbe && current === member) {
-    state.mayDiverge = true;
     if (member.downUntilMs !== 0) attempt.equal(member.downUntilMs, downUntilMs, `the downUntilMs of ${id}`);
+    // The contract allows two outcomes here. One more success makes the member healthy after either.
+    attempt.record(`call(${id}, …), which succeeds at once`);
+    await harness.pool.call(member, async () => {});
   }
   return result;
 }

@@ -59,7 +59,7 @@ export const PURGE_COMPARISON: ComparisonSpec<PurgeModule, Context, Step, readon
       deleted: snapshots.filter(() => random.integer(6) === 0),
       count: 1 + random.integer(4),
       oldestZxid: oneOf(random, zxids),
-      interruption: event === null ? null : { event, during: random.integer(4) },
+      interruption: event === null ? null : { event, during: random.integer(4), victim: random.integer(4) },
     };
   },
   gapOf: ({ call }) => GAPS[call],

@@ -22,6 +22,8 @@ export const formatDecisions = (decisions: readonly PurgeDecision[]): string[] =
 export class InMemoryDirs implements PurgeableDirs {
   /** The snapshots that were passed to `isValid`. */
   readonly read: string[] = [];
+  /** Called during each verification. */
+  onRead: (() => void) | null = null;
   /** Called after each deletion. */
   onRemove: (() => void) | null = null;
   private readonly attempt: Pick<Attempt, 'record'>;
@@ -50,6 +52,7 @@ export class InMemoryDirs implements PurgeableDirs {
 
   async isValid({ name }: SnapshotFileName): Promise<boolean> {
     this.read.push(name);
+    this.onRead?.();
     return this.names.has(name) && !this.corrupt.has(name);
   }
 

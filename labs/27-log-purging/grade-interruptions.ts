@@ -14,6 +14,8 @@ export interface Interruption {
   readonly event: 'stop' | 'replace' | 'lose' | 'fail';
   /** The number of the deletion that is interrupted, or 0 for the first verification. */
   readonly during: number;
+  /** Selects the retained snapshot that is lost. */
+  readonly victim: number;
 }
 
 export interface Scenario {
@@ -35,12 +37,19 @@ export async function runPurge(attempt: Attempt, purge: typeof Purge, scenario: 
     },
   );
   if (dirs.violation !== null) attempt.fail(dirs.violation.expected, dirs.violation.got, 'a deletion');
-  return dirs.hasChanged ? null : { outcome, remaining: dirs.remaining };
+  if (!dirs.hasChanged) return { outcome, remaining: dirs.remaining };
+  // An answer cannot tell whether `remove` still found a file.
+  const reported = Array.isArray(outcome) ? outcome.filter((name) => !dirs.alreadyGone.includes(name)) : outcome;
+  attempt.equal(reported, dirs.deleted, 'the result of purge');
+  return null;
 }
 
 class InterruptedDirs extends InMemoryDirs {
   isStopped = false;
   hasChanged = false;
+  /** The files passed to `remove`, by whether they still existed. */
+  readonly deleted: string[] = [];
+  readonly alreadyGone: string[] = [];
   /** Reported after the purge, because the learner's code could catch an exception. */
   violation: { readonly expected: string; readonly got: string } | null = null;
   private readonly scenario: Scenario;
@@ -69,6 +78,7 @@ class InterruptedDirs extends InMemoryDirs {
       this.record(`deleting ${file.name} fails with EIO`);
       throw new DiskError('EIO', file.name);
     }
+    (this.remaining.includes(file.name) ? this.deleted : this.alreadyGone).push(file.name);
     this.isDeleting = true;
     await super.remove(file);
     this.isDeleting = false;
@@ -97,9 +107,9 @@ class InterruptedDirs extends InMemoryDirs {
   }
 
   private interrupt(): void {
-    const { event } = this.scenario.interruption as Interruption;
+    const { event, victim } = this.scenario.interruption as Interruption;
     const isReading = this.deletions === 0;
-    const [newestValid] = this.validSnapshots;
+    const lost = this.validSnapshots[victim % this.scenario.count];
     const oldest = this.snapshots.at(-1);
     if (event === 'stop') {
       reach(isReading ? PURGE_SITUATIONS.stoppedWhileReading : PURGE_SITUATIONS.stoppedWhileDeleting);
@@ -112,10 +122,10 @@ class InterruptedDirs extends InMemoryDirs {
         names.clear();
         names.add(oldest.name);
       });
-    } else if (event === 'lose' && newestValid) {
+    } else if (event === 'lose' && lost) {
       if (!isReading) reach(PURGE_SITUATIONS.snapshotLost);
       this.hasChanged = true;
-      this.change(`an operator deletes ${newestValid.name}`, (names) => names.delete(newestValid.name));
+      this.change(`an operator deletes ${lost.name}`, (names) => names.delete(lost.name));
     }
   }
 }

@@ -1,6 +1,6 @@
 /** Runs `Autopurge` in simulated time and records when each purge starts. */
 
-import { type Clock, DiskError, type Timer } from '#00-introduction/world.js';
+import type { Clock, Timer } from '#00-introduction/world.js';
 import type { LogFileName, SnapshotFileName } from '#20-data-files/file-names.js';
 import { Autopurge } from '#27-log-purging/purge.js';
 import { Simulation } from '#simulator/world/simulation.js';
@@ -11,8 +11,11 @@ interface Timing {
   readonly intervalMs: number;
   /** The duration of one purge. */
   readonly purgeMs: number;
+  /** Default: `purgeMs`. */
+  readonly firstPurgeMs?: number;
   readonly durationMs: number;
-  readonly fails?: boolean;
+  /** The error with which every purge fails. */
+  readonly error?: Error;
   readonly stopAtMs?: number;
   /** The files in the directory. Default: three snapshots and two logs, none of them outdated. */
   readonly names?: readonly string[];
@@ -22,6 +25,8 @@ interface Timing {
 
 interface Outcome {
   readonly startTimesMs: readonly number[];
+  /** When the promise of the first `run` resolved. */
+  readonly resolvedMs: number;
   /** The number of logged errors. */
   readonly errors: number;
   readonly infoMessages: readonly string[];
@@ -35,10 +40,9 @@ interface Outcome {
 const NOTHING_OUTDATED = ['snapshot.10', 'snapshot.20', 'snapshot.30', 'log.1', 'log.21'];
 const WALL_CLOCK_JUMP_MS = 3_600_000;
 
-export async function runAutopurge(
-  attempt: Attempt,
-  { intervalMs, purgeMs, durationMs, fails = false, stopAtMs, names = NOTHING_OUTDATED, retainCount = 3 }: Timing,
-): Promise<Outcome> {
+export async function runAutopurge(attempt: Attempt, timing: Timing): Promise<Outcome> {
+  const { intervalMs, purgeMs, firstPurgeMs = purgeMs, durationMs, error, stopAtMs } = timing;
+  const { names = NOTHING_OUTDATED, retainCount = 3 } = timing;
   const simulation = new Simulation({ seed: 1 });
   const machine = simulation.machine('server');
   const { clock } = machine.world;
@@ -48,8 +52,8 @@ export async function runAutopurge(
     override async isValid(file: SnapshotFileName): Promise<boolean> {
       if (file.name !== this.snapshots[0]?.name) return true;
       startTimesMs.push(Math.round(clock.monotonicMs() - startMs));
-      await new Promise<void>((resolve) => clock.schedule(purgeMs, resolve));
-      if (fails) throw new DiskError('EIO', file.name);
+      await new Promise<void>((resolve) => clock.schedule(startTimesMs.length === 1 ? firstPurgeMs : purgeMs, resolve));
+      if (error) throw error;
       return true;
     }
 
@@ -85,15 +89,20 @@ export async function runAutopurge(
   const autopurge = new Autopurge({ clock: observedClock, log: machine.world.log }, dirs, settings);
   if (stopAtMs !== undefined) clock.schedule(stopAtMs, () => autopurge.stop());
   const stopped = stopAtMs === undefined ? '' : `, stopped after ${stopAtMs} ms`;
-  const purges = `${fails ? 'failing ' : ''}purges of ${purgeMs} ms`;
+  const purges = `purges of ${purgeMs} ms${error ? ` that fail with a ${error.name}` : ''}`;
   attempt.record(
     `autopurge.run() retaining ${retainCount}, with an interval of ${intervalMs} ms and ${purges}${stopped}`,
   );
   attempt.record('the wall clock jumps forward by an hour during each purge');
-  await simulation.settle(autopurge.run());
+  if (firstPurgeMs !== purgeMs) attempt.record(`the first purge takes ${firstPurgeMs} ms`);
+  await simulation.settle(autopurge.run()).catch((thrown: unknown) => {
+    if (thrown !== error) throw thrown;
+    attempt.fail('it resolves', `it rejects with the ${error?.name}`, 'autopurge.run()');
+  });
+  const resolvedMs = Math.round(clock.monotonicMs() - startMs);
   await simulation.runFor(startMs + durationMs - clock.monotonicMs());
   const infoMessages = machine.logEntries.filter(({ level }) => level === 'info').map(({ message }) => message);
   const errors = machine.logEntries.filter(({ level }) => level === 'error').length;
   const { remaining } = dirs;
-  return { startTimesMs, infoMessages, errors, remaining, pendingTimers: pending.size, foregroundTimers };
+  return { startTimesMs, resolvedMs, infoMessages, errors, remaining, pendingTimers: pending.size, foregroundTimers };
 }

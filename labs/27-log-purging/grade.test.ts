@@ -31,6 +31,11 @@ unit(
       valid.map(({ name }) => name),
       ['snapshot.40', 'snapshot.20', 'snapshot.10'],
     );
+    const growing = new InMemoryDirs(attempt, names, ['snapshot.50']);
+    growing.onRead = () => growing.change('the server is writing snapshot.50', (all) => all.add('snapshot.50'));
+    attempt.record('findNewestValidSnapshots(dirs, 2)');
+    const found = (await findNewestValidSnapshots(growing, 2)).map(({ name }) => name);
+    attempt.equal(found, ['snapshot.40', 'snapshot.30'], 'the valid snapshots');
   },
 );
 

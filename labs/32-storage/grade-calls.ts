@@ -136,23 +136,20 @@ const HANDLERS: Readonly<Record<Step['call'], (fixture: Fixture, step: Step) => 
       reach(SITUATIONS.ioErrorAfterSkip);
     const source = new FakeDataFiles(attempt, files, failures);
     attempt.record(`loadNewestSnapshot(files, log, { upTo: ${upTo} })`);
-    const result = module.loadNewestSnapshot(
-      source,
-      source.log,
-      upTo === null ? SETTINGS : { ...SETTINGS, upTo: at(upTo) },
-    );
-    const skipped = result?.skipped.map(({ name }) => name) ?? [];
-    if (skipped.length > 0) reach(SITUATIONS.skipped);
-    const expectedWarnings = Math.min(skipped.length, Object.keys(failures).length);
-    attempt.assert(
-      source.warnings.length >= expectedWarnings,
-      'a warning for each unusable snapshot',
-      `${source.warnings.length} warnings`,
-    );
-    return {
-      loaded: result && `the snapshot at zxid 0x${result.lastTimeMs.toString(16)}`,
-      skipped,
-    };
+    const settings = upTo === null ? SETTINGS : { ...SETTINGS, upTo: at(upTo) };
+    try {
+      const result = module.loadNewestSnapshot(source, source.log, settings);
+      const skipped = result?.skipped.map(({ name }) => name) ?? [];
+      if (skipped.length > 0) reach(SITUATIONS.skipped);
+      return { loaded: result && `the snapshot at zxid 0x${result.lastTimeMs.toString(16)}`, skipped };
+    } finally {
+      const { warnings, unusable } = source;
+      attempt.assert(
+        warnings.length >= unusable.size,
+        'a warning for each unusable snapshot',
+        `${warnings.length} warnings`,
+      );
+    }
   },
   checkNoGap: ({ module, attempt }, { epoch, last, first, ahead, missing, hasSnapshot, laterEpochs }) => {
     const isOlderEpoch = laterEpochs === 0 && epoch > 0 && ahead === 0;

@@ -13,6 +13,7 @@ import {
   sortLogNames,
   sortSnapshotNames,
 } from '#20-data-files/file-names.js';
+import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import type { LoadedSnapshot, RecoverySettings } from '#32-storage/database/data-files.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
@@ -81,13 +82,15 @@ export function formatData({ tree, sessionTimeoutsMs }: TreeAndSessions): string
   return `${nodes.join(' ') || 'no nodes'}, ${sessionTimeoutsMs.size} sessions`;
 }
 
-/** How `load` fails for a snapshot. */
+/** How reading a file fails. */
 export type LoadFailure = 'corrupt' | 'cannot be opened';
 
 export class FakeDataFiles {
   /** One entry per log read: `log.5`, or `log.5 (as the last log)`. */
   readonly read: string[] = [];
   readonly warnings: string[] = [];
+  /** The snapshots that `load` has found corrupt. */
+  readonly unusable = new Set<string>();
   private readonly attempt: Pick<Attempt, 'record'>;
   private readonly names: Set<string>;
   private readonly failures: ReadonlyMap<string, LoadFailure>;
@@ -126,7 +129,10 @@ export class FakeDataFiles {
   load({ name, zxid: last }: SnapshotFileName): LoadedSnapshot {
     this.attempt.record(`files.load(${name})`);
     const failure = this.failures.get(name);
-    if (failure === 'corrupt') throw new RecoveryError(`${name} is corrupt`);
+    if (failure === 'corrupt') {
+      this.unusable.add(name);
+      throw new RecoveryError(`${name} is corrupt`);
+    }
     if (failure === 'cannot be opened') throw new DiskError('EMFILE', name, 'too many open files');
     return { ...fuzzyData(0, 0), digest: null, lastTimeMs: Number(last) };
   }
@@ -143,6 +149,7 @@ export class FakeDataFiles {
     onTransaction: (txn: Transaction, path: string) => void,
   ): void {
     this.attempt.record(`files.replay(${name}, ${isLastLog}, …)`);
+    if (this.failures.has(name)) throw new TxnLogError('checksum', name, 16, `${name} is corrupt`);
     this.read.push(isLastLog ? `${name} (as the last log)` : name);
     onTransaction(txn(first), name);
   }

@@ -1,6 +1,7 @@
 /** The checks of lab 32, in the order of the text. Each unit check depends only on its own gap and earlier ones. */
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
+import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import {
   checkLogCoversSkippedSnapshots,
   checkNoGap,
@@ -73,6 +74,12 @@ unit(
     );
     expectRecoveryError(attempt, () => check(at(6), at(0x2_0000_0008), 'log.200000008'));
     expectRecoveryError(attempt, () => check(at(6), at(0x1_0000_0000), 'log.100000000'));
+    attempt.record('the counter of a standalone server overflows');
+    check(at(0xffff_ffff), at(0x1_0000_0000), 'log.1');
+    check(at(0x1_0000_0000), at(0x1_0000_0001), 'log.1');
+    check(at(0x1_0000_0001), at(0x1_0000_0000), 'log.1');
+    expectRecoveryError(attempt, () => check(at(0xffff_fffe), at(0x1_0000_0000), 'log.1'));
+    expectRecoveryError(attempt, () => check(at(0xffff_ffff), at(0x2_0000_0000), 'log.1'));
   },
 );
 
@@ -101,6 +108,10 @@ unit(
     attempt.record('replayLogs(files, …) onto a snapshot at zxid 0x5');
     replayLogs(files, replay);
     attempt.equal(files.read, ['log.4', 'log.8 (as the last log)'], 'the logs that were read');
+    for (const name of ['log.4', 'log.8']) {
+      const corruptFiles = new FakeDataFiles(attempt, ['log.4', 'log.8'], { [name]: 'corrupt' });
+      attempt.throws(() => replayLogs(corruptFiles, replay), TxnLogError, 'replayLogs(files, …)');
+    }
   },
 );
 
@@ -115,6 +126,9 @@ unit(
     attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.20], 0x15)');
     const message = expectRecoveryError(attempt, () => checkLogCoversSkippedSnapshots(SETTINGS, skipped, at(0x15)));
     attempt.assert(message.includes('snapshot.20'), 'the error names the snapshot', message);
+    attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.7fff000000000002], 0x7fff000000000001)');
+    const late = [snapshot('snapshot.7fff000000000002')];
+    expectRecoveryError(attempt, () => checkLogCoversSkippedSnapshots(SETTINGS, late, at(0x7fff_0000_0000_0001n)));
   },
 );
 
@@ -128,6 +142,9 @@ unit(
     const result = dataDir.recover(recover, []);
     attempt.equal(result.data, formatData(fuzzyData(10, 0)), 'the data after transactions 1 to 10');
     attempt.equal(result.replayed, 2, 'the number of transactions replayed onto the snapshot at zxid 0x8');
+
+    attempt.record('recover(disk, log, settings) without snapshot.8, and with a corrupt log.4');
+    attempt.throws(() => dataDir.recover(recover, ['snapshot.8'], ['log.4']), TxnLogError);
 
     const deleted = dataDir.names.filter((name) => name !== 'log.1');
     const recoverFromUnwrittenLog = (trustEmptySnapshot: boolean): Readonly<Record<string, unknown>> => {
@@ -210,7 +227,7 @@ budget(
     invariant: 'No snapshot is loaded needlessly.',
     unit: 'snapshots loaded',
     reference: 4,
-    limit: 5,
+    limit: 4,
   },
   async (attempt) => {
     const dataDir = await StoredDataDir.get();
