@@ -50,7 +50,7 @@ describeWithPeers([peers.apacheServer, peers.jdk], 'with Apache ZooKeeper', () =
     const { exitCode, stdout, stderr } = await trace(['write', '--source', checkout], {
       // Unlike JAVA_TOOL_OPTIONS, it overrides the command line.
       _JAVA_OPTIONS: '"-Dline.separator=\r\n"',
-      JAVA_TOOL_OPTIONS: '-Duser.language=tr -Dfile.encoding=UTF-16',
+      JAVA_TOOL_OPTIONS: '-Duser.language=tr -Dfile.encoding=GBK',
     });
     expect(exitCode, stderr).toBe(0);
 
