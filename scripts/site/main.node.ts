@@ -49,6 +49,9 @@ addCommand('install', "only install the site's packages", async () => {});
 rejectSwallowedFlags(program, 'site');
 rejectSwallowedFlags(buildCommand, 'site:build');
 try {
+  // Rspack takes it for the separator between a loader and a file.
+  if (siteDirectory.includes('!'))
+    throw new ProgramError(`The site's bundler cannot handle the ! in ${siteDirectory}: rename that folder.`);
   await program.parseAsync();
 } catch (error) {
   if (!(error instanceof ProgramError)) throw error;
