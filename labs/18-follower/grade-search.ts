@@ -4,6 +4,7 @@ import * as module from '#18-follower/learner-request-chain.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { fingerprintOf, type SearchSpec } from '../runner/checks/search.js';
 import { reach } from '../runner/checks/situations.js';
+import { learnerFile } from '../runner/migration/compat/first-release.js';
 import { type Client, ScriptedEnsemble } from './grade-ensemble.js';
 import type { ClientAction, Connection, Follower } from './grade-follower.js';
 
@@ -25,6 +26,8 @@ interface Program {
   readonly name: string;
   /** An index into the followers. Default: 0. */
   readonly server?: number;
+  /** Whether its first xid is 0, like the cxid of an expiry. */
+  readonly countsFromZero?: boolean;
   readonly actions: readonly Action[];
 }
 
@@ -46,6 +49,8 @@ const SCENARIOS: readonly (readonly Program[])[] = [
   ],
   [{ name: 'alice', actions: ['syncs', 'reads', 'moves to server 1', 'throttled read'] }],
   [{ name: 'alice', actions: ['expires', 'throttled read', 'throttled write', 'throttled sync'] }],
+  [{ name: 'alice', countsFromZero: true, actions: ['writes', 'expires'] }],
+  [{ name: 'alice', countsFromZero: true, actions: ['closes its session'] }],
 ];
 
 /** `index` selects a program for `act`, and a follower otherwise. */
@@ -64,8 +69,10 @@ class System {
     const needsTwo = programs.some(({ server, actions }) => server === 1 || actions.includes('moves to server 2'));
     this.ensemble = new ScriptedEnsemble(attempt, module, needsTwo ? ['follower', 'follower'] : ['follower']);
     this.programs = programs.map(({ name, actions }) => ({ name, actions: [...actions] }));
-    for (const { name, server = 0 } of programs)
+    for (const { name, server = 0, countsFromZero } of programs) {
       if (!this.ensemble.clients.has(name)) this.ensemble.addClient(name, this.ensemble.followers[server]);
+      if (countsFromZero && !learnerFile.isFromFirstRelease) (this.ensemble.clients.get(name) as Client).lastXid = -1;
+    }
   }
 
   get enabledSteps(): Step[] {

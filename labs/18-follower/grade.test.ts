@@ -4,7 +4,6 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHoldInShortRun, expectSessionKept } from '../runner/checks/ensemble-checks.js';
 import { EVEN_RUNS, withEvenEnsembles } from '../runner/checks/even-ensembles.js';
-import { learnerFile } from '../runner/migration/compat/first-release.js';
 import { COMPARISON_SITUATIONS, FOLLOWER_COMPARISON } from './grade-calls.js';
 import { type Client, ScriptedEnsemble } from './grade-ensemble.js';
 import { followUnderLoad, LOAD_CASES } from './grade-load.js';
@@ -94,23 +93,10 @@ unit({ gap: '18.2', name: 'a sync completes when the leader replies to it', inva
 unit(
   { gap: '18.2', name: 'the client of an expired session is disconnected', invariant: LEADER_OWNS_SESSIONS },
   (attempt) => {
-    const ensemble = ensembleWith(attempt, 'alice', 'bob', 'carol');
+    const ensemble = ensembleWith(attempt, 'alice');
     ensemble.expire('alice');
     ensemble.deliver();
     ensemble.expectEffects('alice is disconnected');
-    if (learnerFile.isFromFirstRelease) return;
-    attempt.record('bob and carol number their requests from 0, which is also the cxid of an expiry');
-    for (const client of ensemble.clients.values()) client.lastXid = -1;
-    ensemble.submit('bob', 'writes');
-    ensemble.submit('carol', 'closes its session');
-    ensemble.drainEffects();
-    ensemble.expire('bob');
-    ensemble.deliver();
-    ensemble.expectEffects('bob is disconnected');
-    ensemble.roundTrip();
-    ensemble.expectEffects('bob has request 0 completed on a closed connection');
-    ensemble.roundTrip();
-    ensemble.expectEffects('carol gets the reply to request 0', 'carol is disconnected after its replies');
   },
 );
 
