@@ -200,6 +200,8 @@ function resultOf(run: () => unknown): string {
   } catch (error) {
     if (error instanceof TxnLogError) {
       reachOutcome(error.reason);
+      // The student's file words this error itself, as in the starter of its release.
+      if (error.reason === 'not-a-log') return `${error.reason} at ${error.offsetBytes}`;
       // The message describes the entry in the window and the tail, and then gives general advice.
       return `${error.reason} at ${error.offsetBytes} (${error.message.split('. ', 1).join()})`;
     }

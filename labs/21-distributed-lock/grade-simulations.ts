@@ -125,18 +125,18 @@ export async function checkPausedHolder(attempt: SimulatedAttempt): Promise<void
     zoo.simulation.machine(name).freeze(2 * SESSION_TIMEOUT_MS);
   }
   await checkLiveness(attempt, run).finally(() => expectNoStaleHolder(attempt, workload));
-  await checkSignalWhenLost(attempt);
 }
 
 /** A pause leaves the client `suspended`, but it can also be `lost` before any listener has run. */
-async function checkSignalWhenLost(attempt: SimulatedAttempt): Promise<void> {
-  const { zoo } = attempt;
-  const client = await zoo.settle(zoo.connect('w4'));
-  const lock = await zoo.settle(new Mutex(client, '/payout/other-lock', 'w4').acquire());
-  attempt.record('w4 holds another lock, and reads lock.signal as soon as the server has rejected its credentials');
-  client.addAuthInfo('unknown-scheme', 'w4');
+export async function checkSignalWhenLost(attempt: SimulatedAttempt): Promise<void> {
+  const zoo = attempt.server();
+  await zoo.settle(zoo.start());
+  const client = await zoo.settle(zoo.connect('w1'));
+  const lock = await zoo.settle(new Mutex(client, PATH, 'w1').acquire());
+  attempt.record('w1 holds the lock, and reads lock.signal as soon as the server has rejected its credentials');
+  client.addAuthInfo('unknown-scheme', 'w1');
   await zoo.simulation.runUntil(() => client.status === 'lost');
-  attempt.equal(lock.signal.aborted, true, 'whether the signal of w4 is aborted');
+  attempt.equal(lock.signal.aborted, true, 'whether the signal of w1 is aborted');
 }
 
 function expectNoStaleHolder(attempt: SimulatedAttempt, workload: LockWorkload): void {

@@ -16,6 +16,7 @@ import {
   checkNoDuplicateNodes,
   checkNoHerdEffect,
   checkPausedHolder,
+  checkSignalWhenLost,
   SIMULATED_SITUATIONS,
 } from './grade-simulations.js';
 import { checkTokensIncrease } from './grade-tokens.js';
@@ -190,14 +191,13 @@ unit(
 );
 
 unit(
-  { gap: '21.4', name: 'a waiter rejoins at the back, and outlasts repeated faults', invariant: MUTUAL_EXCLUSION },
+  { gap: '21.4', name: 'a waiter whose node is deleted rejoins at the back', invariant: MUTUAL_EXCLUSION },
   async (attempt) => {
     const harness = await createHarness(attempt, 'w1', 'w2', 'w3');
     for (const name of ['w1', 'w2', 'w3']) await harness.acquire(name);
     await harness.deleteNode('w2');
     harness.expectStates({ w1: 'holds the lock', w2: 'waits', w3: 'waits' });
     attempt.equal(harness.contenders(), ['w1', 'w3', 'w2'], `the owners of the nodes in ${DIRECTORY}`);
-    await checkRepeatedFaults(attempt);
   },
 );
 
@@ -225,7 +225,7 @@ simulated(
     gap: '21.4',
     name: 'mutual exclusion holds under connection loss',
     invariant: MUTUAL_EXCLUSION,
-    points: 4,
+    points: 3,
     seeds: 12,
   },
   checkMutualExclusion,
@@ -236,11 +236,21 @@ simulated(
     gap: '21.3',
     name: 'a paused holder finds its signal aborted when it resumes',
     invariant: LOSS_IS_SIGNALED,
-    points: 4,
+    points: 3,
     seeds: 12,
     situations: [SIMULATED_SITUATIONS.pausedHolder],
   },
   checkPausedHolder,
+);
+
+simulated(
+  { gap: '21.4', name: 'a contender outlasts any number of faults', invariant: MUTUAL_EXCLUSION, seeds: 1 },
+  checkRepeatedFaults,
+);
+
+simulated(
+  { gap: '21.3', name: 'the signal is aborted as soon as the client is lost', invariant: LOSS_IS_SIGNALED, seeds: 1 },
+  checkSignalWhenLost,
 );
 
 compared(
