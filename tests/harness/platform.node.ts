@@ -10,6 +10,9 @@ export const isLinux: boolean = process.platform === 'linux';
 /** Windows has no permission bits and no bash, and a process there cannot handle a signal from another process. */
 export const isWindows: boolean = process.platform === 'win32';
 
+/** For a test that fails because Wine differs from Windows. Give the difference as the reason for skipping it. */
+export const isWine: boolean = isWindows && 'WINECONFIGDIR' in process.env;
+
 /** The exit status of a server that was sent SIGINT or SIGTERM. */
 export const exitStatusAfter = (signal: NodeJS.Signals): { exitCode: number | null; signal: NodeJS.Signals | null } =>
   isWindows ? { exitCode: null, signal } : { exitCode: 0, signal: null };

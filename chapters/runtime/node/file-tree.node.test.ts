@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from '
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { copyTree, removeTree } from '#runtime/node/file-tree.node.js';
+import { isWine } from '#tests/harness/platform.node.js';
 import { testDirectory } from '#tests/harness/temp-directories.node.js';
 
 function createTree(): string {
@@ -19,7 +20,8 @@ test('copies what the filter includes, and creates the parents', () => {
   expect(readdirSync(join(root, 'c'))).toEqual(['é']);
 });
 
-test('removes a tree, but not what it links to, and accepts a missing path', () => {
+test('removes a tree, but not what it links to, and accepts a missing path', ({ skip }) => {
+  skip(isWine, 'Wine has no junctions');
   const [root, linked] = [createTree(), createTree()];
   symlinkSync(linked, join(root, 'node_modules'), 'junction');
   removeTree(root);

@@ -75,13 +75,16 @@ function sendTls(
 
 const trustedClient = { ...clientKeys, ca: authority.cert };
 
+const TLS_ALERT = 0x15;
+
 /** Sends `message` in plaintext. Resolves with the first reply, or with `closed`. */
 function sendPlaintext(port: number, message: string | Buffer): Promise<string> {
   return new Promise((resolve) => {
     const socket = net.connect(port, '127.0.0.1');
     socket.on('error', () => {});
     socket.once('data', (chunk) => {
-      resolve(String(chunk));
+      // On Windows, the server's alert leaves before it closes the connection.
+      resolve(chunk[0] === TLS_ALERT ? 'closed' : String(chunk));
       socket.destroy();
     });
     socket.once('close', () => resolve('closed'));

@@ -3,9 +3,9 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { readEnvFile } from '#07-standalone-startup/config/env-file.js';
 import type { Environment } from '#07-standalone-startup/config/jvm-flags.js';
 import { findShells, type Shells } from '#commands/jvm-environment/source-scripts.node.js';
@@ -28,6 +28,13 @@ function configDirWith(files: Record<string, string>): string {
   return dir;
 }
 
+/** For a path in a flag, which cannot have a space. */
+function enter(dir: string): void {
+  const previous = process.cwd();
+  process.chdir(dir);
+  onTestFinished(() => process.chdir(previous));
+}
+
 function load(
   configDir: string | null,
   environment: Environment = {},
@@ -46,7 +53,8 @@ test('java.env follows zookeeper-env.sh, and ZOOCFGDIR overrides the directory o
     'zookeeper-env.sh': 'SERVER_JVMFLAGS="-Da=1 -Db=1"\nCLIENT_JVMFLAGS=-Dzookeeper.ssl.crl=true',
     'java.env': 'export SERVER_JVMFLAGS="$SERVER_JVMFLAGS -Db=$ZOOCFGDIR"',
   });
-  const expected = { values: { a: '1', b: dir, c: '3' }, warnings: [] };
+  // A flag ends at a space, which the temporary directory of a Windows user may have.
+  const expected = { values: { a: '1', b: resolve(dir).split(' ')[0], c: '3' }, warnings: [] };
   expect(load(dir, { JVMFLAGS: '-Dc=3' })).toEqual(expected);
   expect(load(configDirWith({}), { JVMFLAGS: '-Dc=3', ZOOCFGDIR: dir })).toEqual(expected);
 });
@@ -221,10 +229,10 @@ test("finds Debian's defaults, and a java.env to which zookeeper-env.sh points",
 });
 
 test('reads options files and ZOO_DATADIR_AUTOCREATE_DISABLE', () => {
-  const dir = configDirWith({ args: '# -Dz=1\n-Da="x #\\\n  y\\\\" -Db=2 # -Db=3', options: "-Dc='x y'" });
+  enter(configDirWith({ args: '# -Dz=1\n-Da="x #\\\n  y\\\\" -Db=2 # -Db=3', options: "-Dc='x y'" }));
   const environment = {
-    JVMFLAGS: `@${dir}/args`,
-    KAFKA_HEAP_OPTS: `-XX:VMOptionsFile=${dir}/options`,
+    JVMFLAGS: '@args',
+    KAFKA_HEAP_OPTS: '-XX:VMOptionsFile=options',
     ZOO_DATADIR_AUTOCREATE_DISABLE: '1',
   };
   expect(load(null, environment).values).toEqual({
@@ -233,7 +241,7 @@ test('reads options files and ZOO_DATADIR_AUTOCREATE_DISABLE', () => {
     c: 'x y',
     'zookeeper.datadir.autocreate': 'false',
   });
-  expect(() => load(null, { JVMFLAGS: `@${dir}/none` })).toThrow('JVMFLAGS: cannot read the options file');
+  expect(() => load(null, { JVMFLAGS: '@none' })).toThrow('JVMFLAGS: cannot read the options file');
 });
 
 test("a server reads Kafka's EXTRA_ARGS, and JAVA_OPTS only in Debian's layout", () => {
@@ -254,8 +262,8 @@ test.each([`"${FLAG}"`, `"-Xmx1g ${FLAG}"`, `–${FLAG.slice(1)}`])(
 );
 
 test.each([Buffer.from(FLAG, 'utf16le').toString(), '@other'])('the options file %j prevents startup', (args) => {
-  const path = join(configDirWith({ args }), 'args');
-  expect(() => load(null, { JVMFLAGS: `@${path}` })).toThrow(path);
+  enter(configDirWith({ 'jvm.args': args }));
+  expect(() => load(null, { JVMFLAGS: '@jvm.args' })).toThrow('jvm.args');
 });
 
 test.skipIf(installed.sh === undefined)('a server runs the java.env next to its zoo.cfg', async () => {

@@ -52,9 +52,10 @@ async function canTalk(from: Network, to: Network): Promise<boolean> {
   );
   const hasReply = await new Promise<boolean>((resolve) => {
     const connection = from.connect(listener.address, {
-      data: () => {
+      data: (chunk) => {
+        // A server that requires TLS may reply with an alert instead of the echo.
+        resolve(chunk[0] === 0xff);
         connection.destroy();
-        resolve(true);
       },
       closed: () => resolve(false),
     });
