@@ -14,6 +14,8 @@ export interface PartResult {
   readonly part: TestPart;
   readonly counts: Counts;
   readonly failures: readonly string[];
+  /** The tests that cannot run on this system. */
+  readonly unsupported: readonly string[];
   readonly seconds: number;
   /** Null on systems other than Linux. */
   readonly cpuSeconds: number | null;
@@ -37,7 +39,7 @@ export async function runPart(part: TestPart): Promise<PartResult> {
   return { part, ...outcome, seconds: (performance.now() - startedMs) / 1000, cpuSeconds: cpuSecondsOfLastPart() };
 }
 
-type Outcome = Pick<PartResult, 'counts' | 'failures'>;
+type Outcome = Pick<PartResult, 'counts' | 'failures' | 'unsupported'>;
 
 let accountedCpuSeconds = 0;
 
@@ -61,6 +63,7 @@ async function runCheck(part: TestPart): Promise<Outcome> {
   return {
     counts: countsFromExitCode(exitCode),
     failures: exitCode === 0 ? [] : [`${name}, which ended with\n${tail}`],
+    unsupported: [],
   };
 }
 
@@ -69,7 +72,8 @@ async function runVitest(part: TestPart): Promise<Outcome> {
   removeTree(outcomeFile);
   const exitCode = await run({ ...part, args: [...part.args, ...REPORTERS] });
   const outcome = existsSync(outcomeFile) ? (JSON.parse(readFileSync(outcomeFile, 'utf8')) as VitestOutcome) : null;
-  return { counts: countsFromVitest(outcome, exitCode), failures: outcome?.failures ?? [] };
+  const { failures = [], unsupported = [] } = outcome ?? {};
+  return { counts: countsFromVitest(outcome, exitCode), failures, unsupported };
 }
 
 /**

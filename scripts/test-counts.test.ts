@@ -4,6 +4,7 @@ import { addCounts, countsFromExitCode, countsFromVitest, formatCounts, ZERO_COU
 const outcome = {
   passed: 5,
   skipped: 4,
+  unsupported: [],
   failures: ['a.test.ts > sums up\nError: 3', 'a.test.ts > the file'],
 };
 

@@ -22,6 +22,9 @@ export const VITEST = 'vitest';
 /** The part that verifies the labs. */
 export const ANSWERS = 'answers';
 
+/** It runs Vitest again, with ports that it reserves separately, so nothing may run beside it. */
+export const WINE = 'wine';
+
 export const testParts: readonly TestPart[] = [
   { name: 'style', description: 'format and lint (Biome)', command: 'biome', args: ['check', '.'] },
   { name: 'types', description: 'types (tsc)', command: 'tsc', args: ['-p', '.'] },
@@ -103,6 +106,14 @@ export const testParts: readonly TestPart[] = [
     description: 'every case of npm run bug shows its symptom',
     command: 'npm',
     args: ['run', '--silent', 'bugs:verify'],
+    isLong: true,
+    runs: 'if exhaustive',
+  },
+  {
+    name: WINE,
+    description: "a learner's commands and the quick tests work with Node.js for Windows, under Wine",
+    command: 'tsx',
+    args: ['scripts/wine/main.node.ts'],
     isLong: true,
     runs: 'if exhaustive',
   },

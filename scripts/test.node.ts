@@ -78,6 +78,9 @@ async function runPlan({ parts, includesPeerTests, omitted }: TestPlan): Promise
   const missing = missingPeersMessage();
   if (missing) console.log(`\n${missing}`);
   if (missing && peersAreRequired()) console.log('ZOOWALK_REQUIRE_PEERS=1 is set, so the tests that need them failed.');
+  const unsupported = results.flatMap((result) => result.unsupported);
+  if (unsupported.length > 0) console.log('\nNot run on this system:');
+  for (const test of unsupported) console.log(`  - ${test}`);
   if (omitted) {
     console.log(`\nNot run (use ${omitted.command}):`);
     for (const description of omitted.descriptions) console.log(`  - ${description}`);

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        parts: [--skip answers, --only answers]
+        parts: ['--skip answers,wine', --only answers, --only wine]
     runs-on: ubuntu-latest
     # Maven, the JDK and the peers that are not written in Java come from Debian's packages.
     container:
@@ -28,5 +28,14 @@ jobs:
       # The checkout belongs to the runner's user, so git would refuse it to the container's root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: npm ci
-      - run: npm run setup:peers -- --all
+      - if: matrix.parts != '--only wine'
+        run: npm run setup:peers -- --all
+      - if: matrix.parts == '--only wine'
+        run: apt-get update && apt-get install -y --no-install-recommends wine wine64 gcc-mingw-w64-x86-64-win32
+      # It fetches Node.js for Windows.
+      - if: matrix.parts == '--only wine'
+        uses: mamba-org/setup-micromamba@v3
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: npm run test:exhaustive -- ${{ matrix.parts }}

@@ -12,6 +12,8 @@ export const outcomeFile = process.env.ZOOWALK_OUTCOME_FILE ?? projectPath('cove
 export interface VitestOutcome {
   readonly passed: number;
   readonly skipped: number;
+  /** The skipped tests, by file and outermost skipped block. Those that need a peer are reported elsewhere. */
+  readonly unsupported: readonly string[];
   /** The location and errors of each failed test, hook or file. */
   readonly failures: readonly string[];
 }
@@ -33,6 +35,7 @@ export default class OutcomeReporter implements Reporter {
     const outcome: VitestOutcome = {
       passed: inState('passed').length,
       skipped: inState('skipped').length + inState('pending').length,
+      unsupported: [...new Set(inState('skipped').flatMap(describeUnsupported))],
       failures,
     };
     mkdirSync(dirname(outcomeFile), { recursive: true });
@@ -44,6 +47,17 @@ const fileOf = (task: TestCase | TestSuite | TestModule): string =>
   task.type === 'module' ? task.relativeModuleId : task.module.relativeModuleId;
 
 const nameOf = (suite: TestSuite | TestModule): string => (suite.type === 'module' ? 'the file' : suite.fullName);
+
+function describeUnsupported(task: TestCase | TestSuite): string[] {
+  const { parent } = task;
+  if (parent.type === 'suite' && parent.options.mode === 'skip') return describeUnsupported(parent);
+  const result = task.type === 'test' ? task.result() : null;
+  const note = result?.state === 'skipped' ? result.note : undefined;
+  // A test is also skipped if a hook before it fails.
+  const isIntended = task.options.mode === 'skip' || note !== undefined;
+  if (!isIntended || /: (excluded by ZOOWALK_SKIP_PEERS|.* not installed, )/.test(task.name)) return [];
+  return [`${fileOf(task)} > ${task.fullName}${note === undefined ? '' : ` (${note})`}`];
+}
 
 function formatFailure(location: string, errors: readonly SerializedError[] = []): string {
   // The stack of a timeout does not contain its message, and the message of an assertion abbreviates large values.
