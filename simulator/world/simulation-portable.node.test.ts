@@ -2,8 +2,7 @@
  * Checks that a seed produces the identical run in another process, and in a browser bundle that runs without Node's
  * globals.
  */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { execFileSync } from 'node:child_process';
 import vm from 'node:vm';
 import { expect, test } from 'vitest';
 import { runSampleSimulation } from '#tests/fixtures/sample-simulation.js';
@@ -15,7 +14,8 @@ runSampleSimulation(${SEED}).then((lines) => report(lines.join('\\n')));`;
 
 test('a seed produces the same run in another process', async () => {
   const program = `const report = (text) => process.stdout.write(text);\n${await bundleScript(ENTRY, 'node')}`;
-  const { stdout } = await promisify(execFile)(process.execPath, ['-e', program], { maxBuffer: 1 << 26 });
+  // The program is too long for a command line on Windows.
+  const stdout = execFileSync(process.execPath, { input: program, encoding: 'utf8', maxBuffer: 1 << 26 });
   expect(stdout.split('\n')).toEqual(await runSampleSimulation(SEED));
 });
 
