@@ -227,13 +227,13 @@ describe('the server fails to start', () => {
       { 'ssl.trustStore.location': '' },
       /^config\.secureClientPort is set, but ssl\.trustStore\.location is not: .* ssl\.clientAuth=none/,
     ],
-    [{ 'ssl.keyStore.location': '/no/such/file' }, /^\/no\/such\/file: no such file$/],
+    [{ 'ssl.keyStore.location': '/no/such/file' }, /^(\w:)?\/no\/such\/file: no such file$/],
     [
       { 'ssl.keyStore.location': writeTempFile('ca2.pem', authority.cert) },
       /ca2\.pem: the key store has no private key$/,
     ],
     [{ 'ssl.trustStore.location': writeTempFile('text', SECRET) }, /text: not a PEM, PKCS12 or JKS file; /],
-    [{ 'ssl.keyStore.passwordPath': '/no/such/file' }, /^\/no\/such\/file: cannot read the password file$/],
+    [{ 'ssl.keyStore.passwordPath': '/no/such/file' }, /^(\w:)?\/no\/such\/file: cannot read the password file$/],
     [{ 'ssl.ciphersuites': 'TLS_RSA_WITH_NULL_SHA' }, /^unknown cipher suite "TLS_RSA_WITH_NULL_SHA"; add one /],
     [{ 'ssl.clientAuth': 'maybe' }, /^config\.ssl\.clientAuth is "maybe", but must be one of need, want, none$/],
     [
