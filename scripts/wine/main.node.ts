@@ -45,7 +45,7 @@ console.log(summary);
 async function solve(lab: Lab): Promise<void> {
   const { points } = lab.manifest;
   const fullMarks = new RegExp(`${points} of ${points} points`);
-  await run(labCommand(lab), 1, /not written[\s\S]*Created labs\//i);
+  await run(labCommand(lab), 1, /as expected for the starter[\s\S]*Created labs\//);
   const watch = start(`${labCommand(lab)} watch`);
   await watch.until(/Watching\./);
   save(clone.learnerFile(lab), readText(clone.referenceFile(lab)));
@@ -59,7 +59,7 @@ async function investigateFailure(lab: Lab): Promise<void> {
   assert(wrong);
   const check = wrong.caughtBy;
   save(clone.learnerFile(lab), wrong.text);
-  await run(`${labCommand(lab)} -- --check ${check}`, 1, new RegExp(`${check} fails`));
+  await run(`${labCommand(lab)} -- --check ${check}`, 1, new RegExp(`✗ ${check} [\\s\\S]*the check fails here`));
 
   await run(`${labCommand(lab)} view`, 0, /Player +labs\S+replay\.html/);
   assert.match(readFileSync(replayFile(clone, lab, 'html'), 'utf8'), /<script id="run".*"recording":/);
