@@ -1,6 +1,5 @@
 /** The part `wine` of the exhaustive run: follows a learner on Windows from `npm ci` through two labs to `npm test`. */
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -69,8 +68,8 @@ async function investigateFailure(lab: Lab): Promise<void> {
   const client = spawnManaged(process.execPath, ['inspect', address], { stdio: ['pipe', 'ignore', 'inherit'] });
   await debug.until(/Paused in \w+/);
   // The run continues when the debugger disconnects.
-  client.stdin?.end();
-  await Promise.all([once(client, 'exit'), debug.until(new RegExp(`Check ${check} fails`))]);
+  client.kill();
+  await debug.until(new RegExp(`Check ${check} fails`));
   assert.equal(await debug.exitCode(), 1);
 }
 
