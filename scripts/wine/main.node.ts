@@ -66,7 +66,7 @@ async function investigateFailure(lab: Lab): Promise<void> {
   const debug = start(`${labCommand(lab)} debug -- --port 0`);
   const [, address = ''] = await debug.until(/ws:\/\/(127\.0\.0\.1:\d+)\/[\s\S]*Waiting for a debugger/);
   const client = spawnManaged(process.execPath, ['inspect', address], { stdio: ['pipe', 'ignore', 'inherit'] });
-  await debug.until(/Paused in \w+/);
+  await debug.until(/Paused in /);
   // The run continues when the debugger disconnects.
   client.kill();
   await debug.until(new RegExp(`Check ${check} fails`));
