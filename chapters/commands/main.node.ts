@@ -1,11 +1,11 @@
 /** The entry point of the `zoowalk` command, which dispatches to its subcommands. */
 import { Command, CommanderError } from 'commander';
-import { settings } from '#07-standalone-startup/config/server-settings.js';
 import { FULL_VERSION } from '#07-standalone-startup/config/version.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { filesCommand } from '#commands/files/files-command.node.js';
 import { ensembleCommand } from '#commands/server/ensemble/ensemble-command.node.js';
 import { memberCommand } from '#commands/server/ensemble/member-command.node.js';
+import { propertyFlags } from '#commands/server/property-flags.js';
 import { purgeCommand } from '#commands/server/purge-command.node.js';
 import { serverCommand } from '#commands/server/server-command.node.js';
 import { cliCommand } from '#commands/shell/cli-command.node.js';
@@ -51,9 +51,8 @@ export async function main(args: readonly string[], version: string): Promise<vo
 function checkScriptFlags(command: Command): void {
   if (process.env.npm_package_name !== 'zoowalk') return;
   const name = command.name();
-  const keys = ['zookeeper', 'jute', 'java', ...settings().flatMap(([, { key }]) => key ?? [])];
   const shellFlags = name === 'cli' ? ['-server', '-timeout', '-client-configuration', '--json'] : [];
-  rejectSwallowedFlags(command, name === 'server' ? 'start' : name, [...shellFlags, ...keys.map((key) => `-D${key}`)]);
+  rejectSwallowedFlags(command, name === 'server' ? 'start' : name, [...shellFlags, ...propertyFlags()]);
 }
 
 /** Writes to a pipe are asynchronous once it is full, so exiting at once would truncate a long output. */

@@ -223,6 +223,20 @@ test('serve refuses a file that does not compile', async () => {
   expect(code).toBe(2);
 });
 
+test.each([
+  [['11', 'serve'], 'npm_config_dclientport', '11 serve -- -DclientPort'],
+  [['11', 'serve', 'clientPort=2182'], 'npm_config_save_dev', '11 serve -- -D '],
+  [['finale', 'serve'], 'npm_config_djute', 'finale serve -- -Djute'],
+])('%j does not start without the -D flag that npm took as %s', async (args, variable, advice) => {
+  const { code, err } = await run(args, { npm_lifecycle_event: 'lab', [variable]: 'true' });
+  expect([code, err]).toEqual([2, expect.stringContaining(`run lab ${advice}`)]);
+});
+
+test('serve accepts a -D flag that PowerShell has split at its dot', async () => {
+  const { err } = await run(['17', 'serve', '-Djute', '.maxbuffer=1', 'missing.cfg']);
+  expect(err).toContain('Cannot read missing.cfg');
+});
+
 test('doctor reports a missing build', async () => {
   const { out } = await run(['doctor', '--json']);
   const findings = JSON.parse(out) as { what: string; state: string }[];

@@ -9,6 +9,7 @@
 
 import { CommanderError } from 'commander';
 import { exitOnBrokenPipe } from '#runtime/node/broken-pipe.node.js';
+import { rejoinProperties } from '#runtime/node/typed-commands.node.js';
 import { explainSwallowedFlags } from './commands/npm-flags.node.js';
 import { COMMAND_FLAGS, createProgram, initialCwdLab, isLabName, normalizeArgs } from './commands/program.node.js';
 import { LabError, loadLabs, projectWorkspace } from './project.node.js';
@@ -19,7 +20,7 @@ import { lastLab } from './workspace/progress.node.js';
 exitOnBrokenPipe();
 try {
   const labs = await loadLabs();
-  const args = process.argv.slice(2);
+  const args = rejoinProperties(process.argv.slice(2));
   const cwdLab = initialCwdLab(labs);
   const lab = cwdLab ?? lastLab(projectWorkspace, labs);
   const hints = { isLab: (arg: string) => isLabName(labs, arg), lab: lab && String(Number(lab.number)) };

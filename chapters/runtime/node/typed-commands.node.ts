@@ -34,6 +34,9 @@ export function rejoinProperties(args: readonly string[]): string[] {
 }
 
 function isSwallowed(flag: string): boolean {
+  // npm reads `-D key=value` as --save-dev, and passes on the rest.
+  if (flag === '-D')
+    return Boolean(process.env.npm_config_save_dev) && process.argv.some((arg) => /^[\w.]+=/.test(arg));
   const name = flag.replace(/^-+(no-)?|\..*/g, '').replaceAll('-', '_');
   const value = process.env[`npm_config_${name.toLowerCase()}`];
   if (flag.startsWith('--no-')) return value === '';

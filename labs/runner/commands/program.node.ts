@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { propertyOption } from '#commands/server/property-option.node.js';
 import { numberBetween } from '#runtime/node/option-parsers.node.js';
+import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { findLab, type Lab, LabError, namesOf, projectRoot, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
@@ -12,6 +13,7 @@ import { debug } from './debug.node.js';
 import { doctor } from './doctor.node.js';
 import { diff, reset, solution, update } from './file-commands.node.js';
 import { hint } from './hint.node.js';
+import { list } from './list.node.js';
 import { picture } from './picture.node.js';
 import { gradeStarted, run, watch } from './run.node.js';
 import type { WrongFlags } from './wrong.node.js';
@@ -109,14 +111,10 @@ export function createProgram(labs: readonly Lab[]): Command {
 
   addCommand('list', 'list the labs and your progress')
     .option('--json', 'print JSON')
-    .action(async (options) => {
-      const { list } = await import('./list.node.js');
-      list(labs, options);
-    });
+    .action((options) => list(labs, options));
   addCommand('all', 'grade every lab that you have started, and list them')
     .option('--json', 'print the list as JSON')
     .action(async (options) => {
-      const { list } = await import('./list.node.js');
       process.exitCode = (await gradeStarted(labs)) ? 0 : 1;
       list(labs, options);
     });
@@ -191,7 +189,8 @@ export function createProgram(labs: readonly Lab[]): Command {
     .option('--list-keys', 'print every configuration key')
     .option('--test', 'take commands from a test suite, as zoowalk server --test does')
     .addHelpText('after', SERVE_HELP)
-    .action(async (lab, configFile, options) => {
+    .action(async (lab, configFile, options, command) => {
+      await rejectSwallowedServerFlags(command, `${Number(lab.number)} serve`);
       // Imported lazily: it loads a bundler.
       const { serve } = await import('./serve.node.js');
       await serve(lab, configFile, options);
@@ -219,7 +218,8 @@ export function createProgram(labs: readonly Lab[]): Command {
     .option('--with <labs>', 'include these labs even if they have not passed', parseLabs)
     .option('--without <labs>', 'exclude these labs, such as 04,09', parseLabs)
     .allowUnknownOption()
-    .action(async (mode, args, options) => {
+    .action(async (mode, args, options, command) => {
+      if (mode === 'serve') await rejectSwallowedServerFlags(command, 'finale serve');
       // Imported lazily: it loads a bundler and a client, which no other command needs.
       const { finale } = await import('./finale.node.js');
       await finale(labs, mode, args, options);
@@ -259,6 +259,12 @@ export function createProgram(labs: readonly Lab[]): Command {
       await gradescope(labs, lab, folder, resultsFile, options);
     });
   return program;
+}
+
+async function rejectSwallowedServerFlags(command: Command, words: string): Promise<void> {
+  // Imported lazily: it loads the server's settings.
+  const { propertyFlags } = await import('#commands/server/property-flags.js');
+  rejectSwallowedFlags(command, `lab ${words}`, propertyFlags());
 }
 
 /** The labs in which a command reads the learner's file. `watch` migrates on every save instead. */
