@@ -10,6 +10,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { executableVersion } from '#commands/build-info.node.js';
 import * as program from '#commands/main.node.js';
 import { hasSourceNewerThan } from '#runtime/node/stale-bundle.node.js';
+import { NPM_SUFFIX } from '#runtime/node/typed-commands.node.js';
 
 const self = fileURLToPath(import.meta.url);
 const isBundle = basename(self) === 'zoowalk.js';
@@ -27,9 +28,17 @@ async function programToRun(): Promise<typeof program> {
   if (!isBundle || !existsSync(mainSource) || !(isForLab() || hasSourceNewerThan(chapters, statSync(self).mtimeMs))) {
     return program;
   }
-  const { register } = await import('tsx/esm/api');
+  const { register } = await import('tsx/esm/api').catch(reportMissingLoader);
   register();
   return import(pathToFileURL(mainSource).href);
+}
+
+function reportMissingLoader(error: NodeJS.ErrnoException): never {
+  if (error.code !== 'ERR_MODULE_NOT_FOUND') throw error;
+  console.error(
+    `dist/ does not match the sources, and their packages are missing: run npm${NPM_SUFFIX} ci --include=dev.`,
+  );
+  process.exit(1);
 }
 
 /** Whether Node was started with an import condition such as `lab-15`, which substitutes the learner's file. */

@@ -164,7 +164,6 @@ test('in a checkout, the executable runs the sources if they are newer or a lab 
   mkdirSync(dirname(source), { recursive: true });
   copyTree(join(packed.stage, 'package.json'), join(checkout, 'package.json'));
   copyTree(join(packed.stage, 'dist/zoowalk.js'), bundle);
-  symlinkSync(projectPath('node_modules'), join(checkout, 'node_modules'));
   writeFileSync(source, "export const main = async (args: string[]) => console.log('sources', ...args);\n");
   const firstWord = async (args: readonly string[], env = {}) => {
     const { stdout, stderr } = await runProgram(process.execPath, [...args, bundle, '--version'], {
@@ -176,6 +175,8 @@ test('in a checkout, the executable runs the sources if they are newer or a lab 
 
   utimesSync(source, 2000, 2000);
   utimesSync(bundle, 1000, 1000);
+  expect(await firstWord([])).toMatch(/^dist\/ does not match .* ci --include=dev\.\n$/);
+  symlinkSync(projectPath('node_modules'), join(checkout, 'node_modules'));
   expect(await firstWord([])).toBe('sources');
   utimesSync(bundle, 3000, 3000);
   expect(await firstWord([])).toBe('bundle');
