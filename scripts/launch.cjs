@@ -28,8 +28,8 @@ function launch() {
   if (problem !== null) fail(`${problem}: run npm ci${process.env.NODE_ENV === 'production' ? ' --include=dev' : ''}.`);
   if (isBundle && !has(program)) fail('Zoowalk has not been built yet: run npm run build.');
 
-  // The output of the bundle includes the data of znodes.
-  if (!isBundle) [process.stdout, process.stderr].forEach(adaptCommandsIn);
+  // The output of the bundle includes the data of znodes, and JSON is the same on every system.
+  if (!isBundle && !args.includes('--json')) [process.stdout, process.stderr].forEach(adaptCommandsIn);
   process.argv.splice(1, Infinity, join(project, program), ...normalizeArgs(args));
   if (program.endsWith('.ts')) import('tsx').then(() => runMain());
   else process.nextTick(runMain);
@@ -74,7 +74,7 @@ function normalizeArgs(words) {
 
 /**
  * In PowerShell, `npm` is a script, which the default policy blocks and which may drop `--`. `npm.cmd` has neither
- * problem, and works in every shell on Windows.
+ * problem, and works in every shell on Windows. To print text unchanged, write it as a Buffer.
  * @param {NodeJS.WriteStream} stream
  */
 function adaptCommandsIn(stream) {

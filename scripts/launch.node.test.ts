@@ -85,6 +85,7 @@ test.each<[string, string, Setup]>([
   ['with # as data', 'set /a # 3', { args: ['set', '/a', '#', '3'] }],
   ['and leaves its commands alone', 'npm run lab', { args: ['npm run lab'] }],
   ['and adapts its commands to Windows', 'npm.cmd run lab', { args: ['npm run lab'], platform: 'win32' }],
+  ['but never adapts JSON', 'npm ci --json', { args: ['npm ci', '--json'], platform: 'win32' }],
   ["but never adapts a znode's data", 'npm ci', { program: 'dist/zoowalk.js', args: ['npm ci'], platform: 'win32' }],
 ])('it starts the program %s', async (_, output, setup) => {
   expect(await launch(setup)).toMatchObject({ exitCode: 0, stdout: `${output}\n`, stderr: '' });

@@ -22,7 +22,7 @@ export function diff(lab: Lab, flags: Flags): void {
   }
   const text = readText(path);
   const starter = withImportRuleOf(text, readText(projectWorkspace.starterFile(lab)));
-  print(formatDiff(starter, name, text, terminalTheme(flags)));
+  printVerbatim(formatDiff(starter, name, text, terminalTheme(flags)));
 }
 
 export function reset(lab: Lab): void {
@@ -64,12 +64,13 @@ export async function solution(lab: Lab, flags: Flags & { readonly spoil?: boole
   const { solvedStarter } = await import('../generate/solved-starter.node.js');
   const reference = withImportRule(solvedStarter(projectWorkspace, lab));
   const patch = formatDiff(readText(projectWorkspace.starterFile(lab)), 'the reference', reference, theme);
-  // Loaded on demand, so that the runner still starts if the Markdown package is missing, and can say so.
+  // Imported lazily: no other command needs the Markdown parser.
   const { renderMarkdown } = await import('../report/markdown.js');
   const explanation = existsSync(text)
     ? renderMarkdown(readText(text), theme).join('\n')
     : `This copy has no solutions/${lab.folder}/, so the explanation is missing.`;
-  print(`${explanation}\n\n${theme.bold('Diff from the starter to the reference solution')}\n\n${patch}`);
+  print(`${explanation}\n\n${theme.bold('Diff from the starter to the reference solution')}`);
+  printVerbatim(patch);
 }
 
 function requireLearnerFile(lab: Lab): string {
@@ -96,5 +97,8 @@ function colorDiffLine(line: string, theme: Theme): string {
 }
 
 const printWrapped = (text: string): void => print(wrap(text, terminalTheme().terminal.width, false).join('\n'));
+
+/** On Windows, scripts/launch.cjs rewrites the npm commands in a string. */
+const printVerbatim = (text: string): void => void process.stdout.write(Buffer.from(`\n${text.trimEnd()}\n`));
 
 const print = (text: string): void => void process.stdout.write(`\n${text.trimEnd()}\n`);
