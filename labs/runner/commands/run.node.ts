@@ -6,7 +6,7 @@ import { type GradeOptions, grade } from '../grading/grade.node.js';
 import { type GradeResult, hasFailure } from '../grading/result.js';
 import { unwrittenGaps } from '../grading/unwritten.js';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
-import { type Lab, LabError, projectWorkspace, readTextOrEmpty } from '../project.node.js';
+import { type Lab, LabError, NotGradedError, projectWorkspace, readTextOrEmpty } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import type { Theme } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
@@ -120,12 +120,14 @@ async function gradeSaved(
   process.stdout.write(theme.dim(`Grading ${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))} …\n`));
   try {
     await gradeOnce(lab, flags, { runner, signal });
-    process.stdout.write(theme.dim('\nWatching. Save the file to grade it again, or press Ctrl-C to quit.\n'));
   } catch (error) {
-    if (!signal.aborted) throw error;
+    if (signal.aborted) return;
+    if (!(error instanceof NotGradedError)) throw error;
+    process.stdout.write(`\n${error.message}\n`);
   } finally {
     runner.prepare();
   }
+  process.stdout.write(theme.dim('\nWatching. Save the file to grade it again, or press Ctrl-C to quit.\n'));
 }
 
 /** Grades the file, prints results as they become available, and records the progress. */

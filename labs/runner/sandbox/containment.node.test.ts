@@ -157,11 +157,11 @@ test('process.exit fails the check', async () => {
 test('an unhandled rejection fails the run', async () => {
   const result = await gradeText(
     withPoll(
-      "if (nowMs === 999) void Promise.reject(new Error('left over'));\n    if (nowMs < this.nextBucketMs) return [];",
+      "if (nowMs === 999) for (const _ of [1, 2]) void Promise.reject(new Error('left over'));\n    if (nowMs < this.nextBucketMs) return [];",
     ),
   );
   expect(result.state).toBe('failed');
-  expect(result.obstacle?.details.join()).toContain('left over');
+  expect(result.obstacle?.details).toEqual(['Error: left over']);
 });
 
 describe('a file that cannot be loaded', () => {

@@ -17,13 +17,16 @@ export interface CheckRun {
   readonly strayErrors: readonly string[];
 }
 
+/** One mistake can cause an error in every simulated run. */
+const MAX_STRAY_ERRORS = 5;
+
 export class RunCollector {
   readonly checks = new Map<string, CheckResult>();
   private running: RunningCheck | null = null;
   private stuck: HangEvent | null = null;
   private loadError: CheckRun['loadFailure'] = null;
   private modules: readonly string[] = [];
-  private readonly strayErrors: string[] = [];
+  private readonly strayErrors = new Set<string>();
 
   /** False at the first simulated check of a capstone, whose later stages have unit checks too. */
   get hasRunUnitChecks(): boolean {
@@ -56,7 +59,7 @@ export class RunCollector {
         this.loadError = { reason: 'error', summary: event.summary, place: event.place };
         break;
       case 'stray':
-        this.strayErrors.push(event.error);
+        if (this.strayErrors.size < MAX_STRAY_ERRORS) this.strayErrors.add(event.error);
         break;
       case 'modules':
         this.modules = event.paths;
@@ -83,7 +86,7 @@ export class RunCollector {
     }
     const loadFailure =
       checks.size > 0 ? null : (this.loadError ?? { reason, summary: message, place: stuck?.place ?? null });
-    const strayErrors = running === null ? this.strayErrors : [];
+    const strayErrors = running === null ? [...this.strayErrors] : [];
     return { checks: [...checks.values()], modules, loadFailure, strayErrors };
   }
 }
