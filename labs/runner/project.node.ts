@@ -144,7 +144,8 @@ export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspa
     }
   }
   return Object.assign(new Workspace(root), {
-    [Symbol.dispose]: () => removeTree(root),
+    // On Windows, a directory cannot be removed until the killed processes that ran in it are gone.
+    [Symbol.dispose]: () => removeTree(root, 10),
   });
 }
 

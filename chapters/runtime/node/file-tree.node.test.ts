@@ -20,6 +20,14 @@ test('copies what the filter includes, and creates the parents', () => {
   expect(readdirSync(join(root, 'c'))).toEqual(['é']);
 });
 
+test('leaves out a link that leads nowhere', ({ skip }) => {
+  skip(isWine, 'Wine has no junctions');
+  const root = createTree();
+  symlinkSync(join(root, 'missing'), join(root, 'a', 'empty', '.#lock'), 'junction');
+  copyTree(join(root, 'a'), join(root, 'b'));
+  expect(readdirSync(join(root, 'b', 'empty'))).toEqual([]);
+});
+
 test('removes a tree, but not what it links to, and accepts a missing path', ({ skip }) => {
   skip(isWine, 'Wine has no junctions');
   const [root, linked] = [createTree(), createTree()];

@@ -2,7 +2,7 @@
  * Replaces `cpSync` and `rmSync`. On Windows, those do nothing or abort the process if a path has a non-ASCII character,
  * as a home directory often does: `cpSync` since Node.js 22, and `rmSync` from 23 to 24.13 (nodejs/node#54476, #61067).
  */
-import { copyFileSync, lstatSync, mkdirSync, readdirSync, rmdirSync, statSync, unlinkSync } from 'node:fs';
+import { copyFileSync, existsSync, lstatSync, mkdirSync, readdirSync, rmdirSync, statSync, unlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 const RETRY_DELAY_MS = 100;
@@ -12,8 +12,11 @@ export function copyTree(from: string, to: string, isIncluded: (from: string) =>
   if (!isIncluded(from)) return;
   const isDirectory = statSync(from).isDirectory();
   mkdirSync(isDirectory ? to : dirname(to), { recursive: true });
-  if (!isDirectory) copyFileSync(from, to);
-  else for (const name of readdirSync(from)) copyTree(join(from, name), join(to, name), isIncluded);
+  if (isDirectory) {
+    // A link may lead nowhere, as the lock that Emacs keeps beside an unsaved file does.
+    const names = readdirSync(from).filter((name) => existsSync(join(from, name)));
+    for (const name of names) copyTree(join(from, name), join(to, name), isIncluded);
+  } else copyFileSync(from, to);
 }
 
 /**
