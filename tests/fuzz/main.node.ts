@@ -34,7 +34,7 @@ async function runAll({ target = TARGETS, seed, inputs, input }: Options): Promi
     const startMs = performance.now();
     const result = await runWithWatchdog(new URL('./thread.node.ts', import.meta.url), options);
     if (result.kind === 'failure') {
-      console.log(`${result.message}\nTo replay it: npm run fuzz -- --target ${name} --input '<the line above>'`);
+      console.log(`${result.message}\nTo replay it: npm run fuzz -- --target ${name} --input "<the line above>"`);
       return 1;
     }
     console.log(formatFuzzReport(name, seed, result.report, performance.now() - startMs));

@@ -110,7 +110,7 @@ async function judge(name: string, steps: readonly Step[], { server, alwaysOracl
   const decisive = decisiveSteps(steps, ours);
   const needsOracle = alwaysOracle || (ours.failure !== null && !short);
   const verdict = verdictOf(ours, needsOracle ? await runAndReport(name, decisive, 'apache') : null);
-  const build = server === undefined ? '' : ` --server '${server}'`;
+  const build = server === undefined ? '' : ` --server "${server}"`;
   if (ours.failure) console.log(`  Replay: npm run operations --${build} --steps "${formatSteps(decisive)}"`);
   console.log(`  ${name}: ${verdict}\n`);
   return verdict;

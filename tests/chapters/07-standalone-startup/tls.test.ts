@@ -328,7 +328,7 @@ describeWithPeers([peers.apacheServer], 'a client with a pfx file from openssl',
     const { key, cert } = issuer.issue('CN=w1');
     const path = join(dir, 'client.p12');
     const args = ['-in', writeTempFile('chain.pem', key + cert + issuer.cert), '-out', path, '-passout', 'pass:secret'];
-    expect(await runProgram('/usr/bin/openssl', ['pkcs12', '-export', ...args])).toMatchObject({ exitCode: 0 });
+    expect(await runProgram('openssl', ['pkcs12', '-export', ...args])).toMatchObject({ exitCode: 0 });
     const ca = ['CN=one', 'CN=other'].map((name) => new CertificateAuthority(name).cert);
     await expectClientToRefuse(issuer.issue('CN=localhost'), { pfx: readFileSync(path), passphrase: 'secret', ca });
   });

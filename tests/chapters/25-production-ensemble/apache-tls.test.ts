@@ -50,7 +50,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli], "TLS with Apache's server a
         '-passout',
         `pass:${PASSWORD}`,
       ];
-      expect(await runProgram('/usr/bin/openssl', args)).toMatchObject({ exitCode: 0 });
+      expect(await runProgram('openssl', args)).toMatchObject({ exitCode: 0 });
     }
     writeFileSync(pathOf('ca.pem'), authority.cert);
     const trust = ['-importcert', '-noprompt', '-alias', 'ca', '-file', pathOf('ca.pem'), '-storetype', 'JKS'];

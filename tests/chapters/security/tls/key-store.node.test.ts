@@ -113,7 +113,7 @@ describeWithPeers([peers.apacheServer], 'a Java key store', () => {
       '-passout',
       `pass:${PASSWORD}`,
     ];
-    expect(await runProgram('/usr/bin/openssl', args)).toMatchObject({ exitCode: 0 });
+    expect(await runProgram('openssl', args)).toMatchObject({ exitCode: 0 });
     const keyStore = loadKeyStore(pathOf('zoo1.p12'), PASSWORD)[0];
     expectKeyOf(keyStore, 'CN=zoo1,O=Example');
     expect(keyStore.cert).toBe(zoo1.cert + authority.cert);

@@ -136,7 +136,7 @@ describeWithPeers([peers.apacheServer], 'a PKCS12 file', () => {
   async function exportWithOpenSsl(options: string, password: string, pem = own.key + root.cert + expected.cert) {
     const path = newPath();
     const args = ['-in', fileWith(pem), '-out', path, '-passout', `file:${fileWith(`${password}\n`)}`];
-    const result = await runProgram('/usr/bin/openssl', ['pkcs12', '-export', ...args, ...options.split(' ')]);
+    const result = await runProgram('openssl', ['pkcs12', '-export', ...args, ...options.split(' ')]);
     expect(result).toMatchObject({ exitCode: 0 });
     return path;
   }
