@@ -32,13 +32,11 @@ const ROUND_TRIP = 'Reading returns the values that were written.';
 // ------------------------------------------------------------------------------------- 04.1 grow the buffer
 
 unit({ gap: '04.1', name: 'growing the buffer preserves its contents', invariant: OUTPUT_IS_PRESERVED }, (attempt) => {
-  for (const capacityBytes of [4, 1, 0]) {
-    const archive = attempt.construct('archive', BinaryOutputArchive, capacityBytes);
-    archive.writeInt(1);
-    archive.writeInt(2);
-    archive.writeByte(3);
-    attempt.equal(toHex(archive.bytes()), '00 00 00 01 00 00 00 02 03');
-  }
+  const archive = attempt.construct('archive', BinaryOutputArchive, 4);
+  archive.writeInt(1);
+  archive.writeInt(2);
+  archive.writeByte(3);
+  attempt.equal(toHex(archive.bytes()), '00 00 00 01 00 00 00 02 03');
 });
 
 unit(

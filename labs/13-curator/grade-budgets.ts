@@ -10,7 +10,7 @@ const WORKERS = childPaths(`${ROOT}/w`, 5);
 /** So many that reading them in batches of a fixed size misses the budget. */
 const MANY_WORKERS = childPaths(`${ROOT}/w`, 500);
 
-/** Loads the tree, follows bursts of writes and a few creates and deletes, and reloads it after a reconnect. */
+/** Loads the tree, follows bursts of writes to its inner nodes, and reloads it after a reconnect. */
 export async function measureRequests(attempt: Attempt): Promise<number> {
   const server = createServer(attempt, WORKERS, 4);
   await connectAndRefresh(server);
@@ -21,17 +21,30 @@ export async function measureRequests(attempt: Attempt): Promise<number> {
     }
     await refresh(server);
   }
-  for (const worker of WORKERS.slice(0, 2)) {
-    server.create(`${worker}/receipt`);
-    await refresh(server);
-    server.notify('NodeChildrenChanged', worker);
-    await refresh(server);
-    server.delete(`${worker}/receipt`);
-    await refresh(server);
-  }
   server.disconnect();
   await connectAndRefresh(server);
-  return server.requestCount;
+  const { requestCount } = server;
+  await expectNoReload(attempt, server);
+  return requestCount;
+}
+
+/** An answer may reread the node's parent and siblings, but not the whole tree. */
+async function expectNoReload(attempt: Attempt, server: FakeServer): Promise<void> {
+  const worker = WORKERS[0] as string;
+  const changes = {
+    'a create': () => server.create(`${worker}/receipt`),
+    'a NodeChildrenChanged': () => server.notify('NodeChildrenChanged', worker),
+    'a delete': () => server.delete(`${worker}/receipt`),
+  };
+  const nodeCount = server.tree.nodes.size;
+  for (const [name, change] of Object.entries(changes)) {
+    const before = server.requestCount;
+    change();
+    if (server.tree.hasDirtyPaths) await refresh(server);
+    const requests = server.requestCount - before;
+    if (requests >= nodeCount)
+      attempt.fail('fewer than the tree has nodes', `${requests}`, `the requests after ${name}`);
+  }
 }
 
 export async function measureRoundTrips(attempt: Attempt): Promise<number> {

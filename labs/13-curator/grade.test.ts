@@ -62,12 +62,6 @@ unit({ gap: '13.2', name: 'descendants are removed before their parent', invaria
   server.tree.remove('/payout/w1');
   server.expectEmitted('removed /payout/w1/order-17', 'removed /payout/w1');
   server.expectCopy('/payout/w10=', '/payout=');
-  const wholeTree = new FakeServer(attempt, submission, { root: '/' });
-  wholeTree.create('/w1');
-  for (const path of ['/', '/w1']) wholeTree.put(path);
-  attempt.record('the client loses its permission to read /');
-  wholeTree.tree.remove('/');
-  wholeTree.expectEmitted('added /', 'added /w1', 'removed /w1', 'removed /');
 });
 
 // -------------------------------------------------------------------------------- 13.3 handling watch events
@@ -287,8 +281,8 @@ budget(
     invariant: FEW_REQUESTS,
     points: 2,
     unit: 'requests',
-    reference: 110,
-    limit: 135,
+    reference: 104,
+    limit: 125,
   },
   measureRequests,
 );

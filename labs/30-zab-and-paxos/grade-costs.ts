@@ -1,5 +1,4 @@
 /** The workloads that count the messages and log writes of lab 30. */
-import type { PaxosMessage } from '#30-zab-and-paxos/paxos-messages.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { PaxosHarness, serverNames } from './grade-harness.js';
 
@@ -26,16 +25,14 @@ export async function chooseOneValue(attempt: Attempt): Promise<{ messages: numb
   return { messages, writes: harnesses.reduce((sum, { durableEntries }) => sum + durableEntries.length, 0) };
 }
 
-/** Covers what an uncontested ballot does not: an earlier proposal in the log, and a higher, lower and repeated ballot. */
-export async function expectOneWritePerRequest(attempt: Attempt, kind: 'prepare' | 'accept'): Promise<void> {
+/** Covers what an uncontested ballot does not: a promise that reports a proposal, and the two kinds of refusal. */
+export async function expectOneWritePerPrepare(attempt: Attempt): Promise<void> {
   const harness = new PaxosHarness(attempt, { log: [{ kind: 'accept', ballot: 101, value: 'w1 leads' }] });
   for (const ballot of [303, 203, 303]) {
-    const request: PaxosMessage = kind === 'prepare' ? { kind, ballot } : { kind, ballot, value: 'w2 leads' };
     const before = harness.durableEntries.length;
-    await harness.deliver('zoo3', request);
+    await harness.deliver('zoo3', { kind: 'prepare', ballot });
     await harness.flushDisk();
     const writes = harness.durableEntries.length - before;
-    if (writes > 1)
-      attempt.fail('at most 1', `${writes}`, `the number of log writes for ${harness.formatMessage(request)}`);
+    if (writes > 1) attempt.fail('at most 1', `${writes}`, `the number of log writes for PREPARE ${ballot}`);
   }
 }

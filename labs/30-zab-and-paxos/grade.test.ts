@@ -8,7 +8,7 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { EVEN_RUNS, evenVotersOf } from '../runner/checks/even-ensembles.js';
 import { PAXOS_COMPARISON } from './grade-calls.js';
-import { chooseOneValue, expectOneWritePerRequest } from './grade-costs.js';
+import { chooseOneValue, expectOneWritePerPrepare } from './grade-costs.js';
 import { MonitoredServer } from './grade-monitor.js';
 import { MIN_RETRY_MS } from './grade-proposer-rules.js';
 import { ACCEPTOR_SEARCH, ENSEMBLE_SEARCH, PROPOSER_SEARCH } from './grade-search.js';
@@ -28,7 +28,7 @@ unit({ gap: '30.1', name: 'a promise is persisted once, then sent', invariant: P
   const server = new MonitoredServer(attempt);
   await server.deliver('zoo1', { kind: 'prepare', ballot: 201 });
   await server.completeWrites();
-  await expectOneWritePerRequest(attempt, 'prepare');
+  await expectOneWritePerPrepare(attempt);
 });
 
 unit(
@@ -194,8 +194,5 @@ budget(
     reference: 10,
     limit: 13,
   },
-  async (attempt) => {
-    await expectOneWritePerRequest(attempt, 'accept');
-    return (await chooseOneValue(attempt)).writes;
-  },
+  async (attempt) => (await chooseOneValue(attempt)).writes,
 );

@@ -93,7 +93,7 @@ export class SingleDecreePaxos implements ProtocolNode<PaxosMessage> {
   /**
    * Phase 2, as an acceptor. If this server has promised a higher ballot, replies `refuse`, with the highest ballot
    * promised. Otherwise accepts the proposal, which is the ballot together with the value, and replies `accepted`. That
-   * reply also counts as a promise of `ballot`, and no crash may undo it. It too needs at most one log write.
+   * reply also counts as a promise of `ballot`, and no crash may undo it.
    *
    * @lab 30.2
    */
