@@ -87,9 +87,7 @@ export class LeaderZooKeeperServer {
     const onFailure = (error: unknown): void => leadership.fail(error);
     this.dependencies = dependencies;
     this.stats = new LeaderStats(member);
-    this.reconfig = member.quorumSettings.reconfigEnabled
-      ? new ReconfigCoordinator(member, learners, () => this.ackedZxids, onFailure)
-      : null;
+    this.reconfig = member.quorumSettings.reconfigEnabled ? new ReconfigCoordinator(member, learners, onFailure) : null;
     const { createProposals = (sink) => new Proposals(member, epoch, sink) } = dependencies;
     this.proposals = createProposals({
       sendToFollowers: (packet) => learners.sendToFollowers(this.reconfig?.withActivation(packet) ?? packet),
@@ -117,11 +115,6 @@ export class LeaderZooKeeperServer {
       onFailure,
     });
     this.backlog = new ProposalBacklog(this.zkServer, this.log);
-  }
-
-  /** Read by name, because a learner's answer to lab 17 may keep this table private, or have none. */
-  get ackedZxids(): ReadonlyMap<ServerId, Zxid> {
-    return Reflect.get(this.proposals, 'ackedZxids') ?? new Map();
   }
 
   stop(): void {
@@ -163,6 +156,7 @@ export class LeaderZooKeeperServer {
   /** A server has logged a transaction and all earlier ones. */
   processAck(id: ServerId, ackedZxid: Zxid): void {
     this.stats.ackLatencies.onAck(id, ackedZxid);
+    this.reconfig?.onAck(id, ackedZxid);
     this.proposals.processAck(id, ackedZxid);
   }
 
@@ -205,6 +199,7 @@ export class LeaderZooKeeperServer {
   /** A learner has disconnected. */
   removeLearner(id: ServerId): void {
     this.stats.ackLatencies.removeServer(id);
+    this.reconfig?.removeLearner(id);
     this.proposals.removeLearner(id);
   }
 
