@@ -44,7 +44,7 @@ export default defineLab({
       hints: [
         '`channel.readPacketsUntil(onPacket)` delivers one record after another, until `onPacket` returns true.',
         '`pendingTxns.propose` and `pendingTxns.commit` know which transactions this server already has. What does each method return for such a transaction?',
-        "`decodePacket(record, 'leader')` returns the packet. PROPOSAL and INFORM have a `txn`, whose bytes `decodeTransaction` reads.",
+        "`decodePacket(record, 'leader')` returns the packet. PROPOSAL and INFORM have a `txn`, whose bytes `decodeTransaction` reads. COMMIT and INFORM each share their case with an ANDACTIVATE variant.",
       ],
     },
     {

@@ -26,7 +26,7 @@ export default defineLab({
         "The header identifies a transaction's request: `clientId` is the session, and `cxid` is the xid. Each client has its own xid sequence.",
         'Only the oldest entry of `forwardedWrites` can match. If it does not, the transaction came from elsewhere.',
         'Two things depend on whether a local client sent the request: whether you reply, and whether you close the connection when the session ends.',
-        'Decode, `applyCommitted`, and `completeWrite` if the oldest write has the same session ID and xid. For a `closeSession`, delete the session, and call `closeSessionConnection` if nothing matched.',
+        'Decode, `applyCommitted`, and `completeWrite` if the oldest write has the same session ID and xid. A `closeSession` may be an expiry, so it matches only a request with that opcode. After one, delete the session, and call `closeSessionConnection` if nothing matched.',
       ],
     },
     {
