@@ -6,6 +6,7 @@
  * - Node.js cannot write to a Unix pipe, so output goes to a file.
  * - It rejects the settings of TCP keepalive, and with them every `fetch`, so a preloaded script leaves them out.
  * - It has no junctions, so `class` copies node_modules instead of linking it.
+ * - Its cmd.exe splits an argument with a space that npm has quoted.
  * - It reports a TCP reset as a normal close.
  * A test that needs a junction or a reset is skipped with `isWine`.
  */

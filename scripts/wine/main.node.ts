@@ -75,14 +75,14 @@ async function investigateFailure(lab: Lab): Promise<void> {
 
 async function gradeClass(first: Lab, second: Lab): Promise<void> {
   const submit = (student: string, lab: Lab, text: string): void => {
-    mkdirSync(clone.path('..', 'my class', student), { recursive: true });
-    save(clone.path('..', 'my class', student, lab.manifest.file), text);
+    mkdirSync(clone.path('..', 'class', student), { recursive: true });
+    save(clone.path('..', 'class', student, lab.manifest.file), text);
   };
   for (const lab of [first, second]) submit('Zoë', lab, readText(clone.referenceFile(lab)));
   submit('ada', second, readText(clone.starterFile(second)));
   submit('bob', first, `while (Number(1) > 0) {}\n${readText(clone.referenceFile(first))}`);
-  await run('npm run lab -- class "..\\my class"', 0, /Wrote .*grades\.csv/);
-  const rows = JSON.parse(readText(clone.path('..', 'my class', 'grades.json'))) as GradeRow[];
+  await run('npm run lab -- class ..\\class', 0, /Wrote .*grades\.csv/);
+  const rows = JSON.parse(readText(clone.path('..', 'class', 'grades.json'))) as GradeRow[];
   const rowsOf = (name: string): GradeRow[] =>
     rows.filter(({ student, state }) => student === name && state !== 'missing');
   assert.deepEqual(
