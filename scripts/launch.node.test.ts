@@ -15,6 +15,7 @@ interface Setup {
   readonly args?: readonly string[];
   readonly version?: string;
   readonly platform?: string;
+  readonly userAgent?: string;
   readonly env?: Readonly<Record<string, string>>;
   /** Replaces those of `FILES`; null leaves one out. */
   readonly files?: Readonly<Record<string, string | object | null>>;
@@ -41,6 +42,7 @@ const NO_PACKAGES = { 'node_modules/.package-lock.json': null, 'node_modules/tsx
 
 function launch(setup: Setup): Promise<RunResult> {
   const { program = 'main.js', args = [], version = '22.12.0', platform = 'linux', files } = setup;
+  const { userAgent = 'npm/10.8.2' } = setup;
   const cwd = join(testDirectory(), 'José [a] & b (1)');
   const pretend = `Object.defineProperty(process.versions, 'node', { value: '${version}' });
     Object.defineProperty(process, 'platform', { value: '${platform}' });`;
@@ -50,7 +52,8 @@ function launch(setup: Setup): Promise<RunResult> {
     writeFileSync(join(cwd, name), typeof content === 'string' ? content : JSON.stringify(content));
   }
   copyTree(projectPath('scripts/launch.cjs'), join(cwd, 'scripts/launch.cjs'));
-  const env = { npm_config_user_agent: 'npm/10.8.2', ...setup.env };
+  // On Windows, the inherited variable is in upper case, and that spelling wins.
+  const env = { npm_config_user_agent: userAgent, NPM_CONFIG_USER_AGENT: userAgent, ...setup.env };
   return runProgram(process.execPath, ['-r', './pretend.cjs', 'scripts/launch.cjs', program, ...args], { cwd, env });
 }
 
@@ -73,13 +76,13 @@ test.each<[string, Setup]>([
   expect([exitCode, stdout, stderr.trim().split('\n')]).toEqual([1, '', [expect.stringContaining(sentence)]]);
 });
 
-const PNPM = { npm_config_user_agent: 'pnpm/10.33.0 npm/?' };
+const PNPM = 'pnpm/10.33.0 npm/?';
 
 test.each<[string, string, Setup]>([
   ['on Node.js 20.19', '', { version: '20.19.0' }],
   ['in a pruned checkout', '', { program: 'dist/zoowalk.js', files: NO_PACKAGES }],
   ['with the packages of pnpm', '', { files: { 'node_modules/.package-lock.json': null } }],
-  ["without pnpm's --", '11 --check -- x', { args: ['11', '--', '--check', '--', 'x'], env: PNPM }],
+  ["without pnpm's --", '11 --check -- x', { args: ['11', '--', '--check', '--', 'x'], userAgent: PNPM }],
   ['with a second -- after npm', 'set -- /a -1', { args: ['set', '--', '/a', '-1'] }],
   ['without a pasted comment', '0', { args: ['0', '#', 'grade', 'it'] }],
   ['with # as data', 'set /a # 3', { args: ['set', '/a', '#', '3'] }],
