@@ -5,6 +5,7 @@ import { slope } from '../runner/checks/bench-checks.js';
 
 const INTERVAL_MS = 2000;
 const TIMEOUT_MS = 30_000;
+const TOTAL_SESSIONS = 16_000;
 
 const createSessions = (count: number): object[] => Array.from({ length: count }, () => ({}));
 
@@ -36,6 +37,20 @@ function touchWhileExpiring(queue: ExpiryQueue<object>, sessions: object[], nowM
   }
 }
 
+function prepareUpdates(size: number): () => void {
+  const { queue, sessions } = queueOf(size);
+  const newSessions = createSessions(size);
+  const lateSessions = createSessions(size);
+  for (const dueSession of createSessions(size)) queue.update(dueSession, 0, 0);
+  let nowMs = 10 * INTERVAL_MS;
+  return () => {
+    touchAll(queue, newSessions, nowMs);
+    // The second round leaves the sessions in their bucket.
+    for (let round = 0; round < 2; round++, nowMs += INTERVAL_MS / 2) touchAll(queue, sessions, nowMs);
+    touchWhileExpiring(queue, lateSessions, nowMs);
+  };
+}
+
 export default [
   slope({
     gap: '11.2',
@@ -43,20 +58,14 @@ export default [
     invariant: 'The work per request does not depend on the number of clients.',
     points: 2,
     unit: 'sessions',
-    sizes: [500, 2000, 8000],
-    // Larger tables miss the CPU cache, so correct code takes about 25 times as long. A scan takes over 200 times.
-    limit: 1.65,
+    sizes: [1000, 4000, TOTAL_SESSIONS],
+    // Correct code takes about the same time at each size, and the fastest known scan about five times as long.
+    limit: 0.4,
+    // Several small queues replace a large one, so that each size does as many updates and misses the CPU cache as often.
     prepare: (size) => {
-      const { queue, sessions } = queueOf(size);
-      const newSessions = createSessions(size);
-      const lateSessions = createSessions(size);
-      for (const dueSession of createSessions(size)) queue.update(dueSession, 0, 0);
-      let nowMs = 10 * INTERVAL_MS;
+      const workloads = Array.from({ length: TOTAL_SESSIONS / size }, () => prepareUpdates(size));
       return () => {
-        touchAll(queue, newSessions, nowMs);
-        // Every other round leaves the sessions in their bucket.
-        for (let round = 0; round < 4; round++, nowMs += INTERVAL_MS / 2) touchAll(queue, sessions, nowMs);
-        touchWhileExpiring(queue, lateSessions, nowMs);
+        for (const run of workloads) run();
       };
     },
   }),
