@@ -52,7 +52,10 @@ function locateHang(require: NodeJS.Require, options: LocatorOptions): Promise<v
   async function reportHang(): Promise<void> {
     session.connectToMainThread();
     session.on('Debugger.scriptParsed', ({ params }) => scripts.set(params.scriptId, params));
-    session.post('Debugger.enable');
+    let hasAllScripts = false;
+    session.post('Debugger.enable', () => {
+      hasAllScripts = true;
+    });
     const samples: Debugger.CallFrame[][] = [];
     let frames: Debugger.CallFrame[] | null = null;
     for (let i = 0; i < SAMPLES; i++) {
@@ -74,7 +77,9 @@ function locateHang(require: NodeJS.Require, options: LocatorOptions): Promise<v
     const files = [...scripts.values()].map(({ url }) => url).filter((url) => url.startsWith('file:'));
     const urls = files.filter((url) => !url.endsWith(hiddenUrlSuffix));
     const modules: RunEvent = { event: 'modules', paths: urls.map((url) => fileURLToPath(url)) };
-    for (const each of [modules, event]) appendFileSync(eventsFile, `${JSON.stringify(each)}\n`);
+    // A thread that is stuck in native code lists only some of its scripts, or none.
+    for (const each of hasAllScripts ? [modules, event] : [event])
+      appendFileSync(eventsFile, `${JSON.stringify(each)}\n`);
   }
 
   function pause(): Promise<Debugger.CallFrame[] | null> {
