@@ -9,7 +9,8 @@
 const [major, minor] = process.versions.node.split('.').map(Number);
 // These versions can `require` an ES module. On others, npm leaves out the bundler's binary.
 if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19))) {
-  fail(`Node.js ${process.versions.node} is too old: install 22.12 or later (20.19 also works), and then run npm ci.`);
+  const fix = 'install 22.12 or later (20.19 also works), and then run npm ci';
+  fail(`Node.js ${process.versions.node} is too old: ${fix}.`, 'Node.js');
 }
 
 const { existsSync, readFileSync } = require('node:fs');
@@ -84,8 +85,14 @@ function adaptCommandsIn(stream) {
   stream.write = (chunk, ...rest) => write(typeof chunk === 'string' ? adapt(chunk) : chunk, ...rest);
 }
 
-/** @param {string} sentence */
-function fail(sentence) {
+/**
+ * @param {string} sentence
+ * @param {string} what the name of the finding, for `lab doctor --json`
+ */
+function fail(sentence, what = 'packages') {
+  if (['doctor', '--json'].every((word) => process.argv.includes(word))) {
+    console.log(JSON.stringify([{ what, state: 'bad', text: sentence }], null, 2));
+  }
   adaptCommandsIn(process.stderr);
   console.error(sentence);
   process.exit(1);

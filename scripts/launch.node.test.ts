@@ -76,6 +76,14 @@ test.each<[string, Setup]>([
   expect([exitCode, stdout, stderr.trim().split('\n')]).toEqual([1, '', [expect.stringContaining(sentence)]]);
 });
 
+test.each<[string, Setup]>([
+  ['Node.js', { version: '18.20.0' }],
+  ['packages', { files: NO_PACKAGES }],
+])('lab doctor --json reports a problem with %s as a finding', async (what, setup) => {
+  const { exitCode, stdout, stderr } = await launch({ ...setup, args: ['doctor', '--json'] });
+  expect([exitCode, JSON.parse(stdout)]).toEqual([1, [{ what, state: 'bad', text: stderr.trim() }]]);
+});
+
 const PNPM = 'pnpm/10.33.0 npm/?';
 
 test.each<[string, string, Setup]>([
