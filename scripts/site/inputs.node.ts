@@ -10,6 +10,7 @@ const INPUTS = [
   'labs/{README.md,runner/**}',
   'labs/[0-9][0-9]-*/{README.md,contracts.md,lab.ts,grade*,starter/**}',
   '{[A-Z]*.md,LICENSE,NOTICE,biome.json,package.json,package-lock.json,tsconfig.json}',
+  '.devcontainer/*',
 ];
 const OUTPUTS = ['site/{node_modules,build,build-*}/**'];
 const SETTINGS = ['ZOOWALK_SITE_URL', 'ZOOWALK_SITE_BASE_URL', 'ZOOWALK_REPOSITORY_URL'];
