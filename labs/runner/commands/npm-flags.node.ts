@@ -27,7 +27,16 @@ const FLAG_VALUES: Readonly<Record<string, { readonly pattern: RegExp; readonly 
 };
 
 /** Commands that precede the lab number or take none. */
-const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'finale', 'list', 'all', 'doctor', 'help']);
+export const GLOBAL_COMMANDS: ReadonlySet<string> = new Set([
+  'class',
+  'autograder',
+  'gradescope',
+  'finale',
+  'list',
+  'all',
+  'doctor',
+  'help',
+]);
 /** Flags that require a lab number. */
 const LAB_FLAGS = new Set(['check', 'seed', 'step', 'with', 'whole', 'all', 'spoil', 'vs', 'rounds', 'seconds']);
 

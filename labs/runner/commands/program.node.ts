@@ -14,6 +14,7 @@ import { doctor } from './doctor.node.js';
 import { diff, reset, solution, update } from './file-commands.node.js';
 import { hint } from './hint.node.js';
 import { list } from './list.node.js';
+import { GLOBAL_COMMANDS } from './npm-flags.node.js';
 import { picture } from './picture.node.js';
 import { gradeStarted, run, watch } from './run.node.js';
 import type { WrongFlags } from './wrong.node.js';
@@ -65,9 +66,6 @@ in ./zoowalk-lab-NN, unless zoo.cfg lists the members. To change the defaults:
   npm run lab 11 serve -- -D clientPort=2182 -D dataDir=my-data
   npm run lab 11 serve -- zoo.cfg
 `;
-
-/** Commands that precede the lab number or take none. */
-const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'gradescope', 'finale', 'list', 'all', 'doctor', 'help']);
 
 /** The usage as typed after `npm run lab`: the lab number before the command, and flags after `--`. */
 function formatUsage(command: Command): string {
