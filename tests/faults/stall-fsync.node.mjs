@@ -3,8 +3,8 @@
  *
  *     node --import 'file:///…/stall-fsync.node.mjs?marker=/some/file' dist/zoowalk.js server …
  *
- * While the marker file exists, no fsync or fdatasync completes. A synchronous call blocks the event loop and an asynchronous
- * call stays pending, as on a real disk. A stalled call creates `<marker>.reached`, so the test knows that the fault took effect.
+ * While the marker file exists, no fsync, fdatasync or write with O_DSYNC completes. A synchronous call blocks the event loop
+ * and an asynchronous call stays pending, as on a real disk. A stalled call creates `<marker>.reached`, so the test knows that the fault took effect.
  * While `<marker>.armed` exists, the next synchronous call starts a stall itself: that is the worst moment for one.
  *
  * Outside a stall the calls return at once and flush nothing. A killed process loses nothing from the page cache, so the flush has no
@@ -39,6 +39,31 @@ fs.fsyncSync = fs.fdatasyncSync = (fd) => {
   if (fs.existsSync(`${marker}.armed`)) fs.renameSync(`${marker}.armed`, marker);
   while (isStalled()) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
   fs.fstatSync(fd);
+};
+
+const { open, write } = fs;
+const { O_DSYNC = 0 } = fs.constants;
+const writeThroughFds = new Set();
+
+fs.open = (path, flags, ...rest) => {
+  if (typeof flags !== 'number' || (flags & O_DSYNC) === 0) return open(path, flags, ...rest);
+  const callback = rest.pop();
+  open(path, flags & ~O_DSYNC, ...rest, (error, fd) => {
+    if (error === null) writeThroughFds.add(fd);
+    callback(error, fd);
+  });
+};
+
+fs.write = (fd, ...rest) => {
+  if (!writeThroughFds.has(fd)) return write(fd, ...rest);
+  const callback = rest.pop();
+  write(fd, ...rest, (...result) => untilHealed().then(() => callback(...result)));
+};
+
+const { closeSync } = fs;
+fs.closeSync = (fd) => {
+  writeThroughFds.delete(fd);
+  closeSync(fd);
 };
 
 // Node does not export the class FileHandle.

@@ -9,6 +9,7 @@ import { promisify, types } from 'node:util';
 import { gzip } from 'node:zlib';
 import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
 import { isExternallyManaged } from '#runtime/node/externally-managed.node.js';
+import { WriteThrough } from '#runtime/node/write-through.node.js';
 
 /** Converts a path to the form that a `Disk` expects: absolute, with forward slashes even on Windows. */
 export const absolutePath = (path: string): string => resolve(path).replaceAll(sep, '/');
@@ -43,7 +44,7 @@ export class RealDisk implements Disk {
       const template = permissionsFrom === undefined ? null : fs.statSync(permissionsFrom);
       return fs.openSync(path, OPEN_FLAGS[mode], permissionsLike(template));
     });
-    return new RealDiskFile(path, fd);
+    return new RealDiskFile(path, fd, null);
   }
 
   readFile(path: string): Buffer {
@@ -94,7 +95,7 @@ export class RealDisk implements Disk {
       const template = permissionsFrom === undefined ? null : await promisify(fs.stat)(permissionsFrom);
       return promisify(fs.open)(path, OPEN_FLAGS[mode], permissionsLike(template));
     });
-    return new RealDiskFile(path, fd);
+    return new RealDiskFile(path, fd, mode === 'create' ? await WriteThrough.open(path) : null);
   }
 
   renameAsync(from: string, to: string): Promise<void> {
@@ -146,12 +147,14 @@ const gzipInThread = promisify(gzip) as (bytes: Uint8Array) => Promise<Buffer>;
 class RealDiskFile implements DiskFile {
   readonly path: string;
   private readonly fd: number;
+  private readonly writeThrough: WriteThrough | null;
   private open = true;
   private inFlight = 0;
 
-  constructor(path: string, fd: number) {
+  constructor(path: string, fd: number, writeThrough: WriteThrough | null) {
     this.path = path;
     this.fd = fd;
+    this.writeThrough = writeThrough;
   }
 
   sizeBytes(): number {
@@ -174,6 +177,7 @@ class RealDiskFile implements DiskFile {
   }
 
   writeNow(bytes: Uint8Array, positionBytes: number): void {
+    this.writeThrough?.onChanged(positionBytes + bytes.length);
     withDiskError('write', this.path, () => {
       const fd = this.openFd();
       let done = 0;
@@ -186,10 +190,17 @@ class RealDiskFile implements DiskFile {
 
   write(bytes: Uint8Array, positionBytes: number): Promise<void> {
     return this.runAsync('write', (done) => {
-      const fd = this.openFd();
+      const { writeThrough } = this;
+      const endBytes = positionBytes + bytes.length;
+      const ordinaryFd = this.openFd();
+      const fd = writeThrough?.accepts(endBytes) ? writeThrough.fd : ordinaryFd;
+      const finish = (error: Error | null): void => {
+        if (error !== null || fd === ordinaryFd) writeThrough?.onChanged(endBytes);
+        done(error);
+      };
       const writeFrom = (start: number): void => {
         fs.write(fd, bytes, start, bytes.length - start, positionBytes + start, (error, written) => {
-          if (error !== null || start + written === bytes.length) done(error);
+          if (error !== null || start + written === bytes.length) finish(error);
           else writeFrom(start + written);
         });
       };
@@ -198,7 +209,14 @@ class RealDiskFile implements DiskFile {
   }
 
   sync(): Promise<void> {
-    return this.runAsync('sync', (done) => fs.fdatasync(this.openFd(), done));
+    if (this.open && this.writeThrough?.isDurable) return Promise.resolve();
+    const onSynced = this.writeThrough?.onSyncStart();
+    return this.runAsync('sync', (done) =>
+      fs.fdatasync(this.openFd(), (error) => {
+        if (error === null) onSynced?.();
+        done(error);
+      }),
+    );
   }
 
   syncNow(): void {
@@ -206,6 +224,7 @@ class RealDiskFile implements DiskFile {
   }
 
   truncate(sizeBytes: number): void {
+    this.writeThrough?.onChanged(sizeBytes);
     withDiskError('truncate', this.path, () => fs.ftruncateSync(this.openFd(), sizeBytes));
   }
 
@@ -235,7 +254,10 @@ class RealDiskFile implements DiskFile {
   }
 
   private release(): void {
-    withDiskError('close', this.path, () => fs.closeSync(this.fd));
+    withDiskError('close', this.path, () => {
+      if (this.writeThrough) fs.closeSync(this.writeThrough.fd);
+      fs.closeSync(this.fd);
+    });
   }
 }
 
