@@ -55,6 +55,11 @@ export const glossary: readonly GlossaryEntry[] = [
     chapter: '10-client-cnxn',
   },
   {
+    term: 'bottleneck',
+    meaning: 'The busiest stage of a system, which sets the throughput of the whole.',
+    chapter: '07-standalone-startup',
+  },
+  {
     term: 'chroot',
     meaning:
       'A path at the end of a connect string that the client prepends to all its paths, which confines it to one subtree.',

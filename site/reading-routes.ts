@@ -21,8 +21,8 @@ export const readingRoutes: readonly Route[] = [
     about: "The core chapters at about three hours a day. You follow Apache's server and write the core of Zab.",
     stages: [
       { title: 'Day 1: the data model and watches', steps: ['00', 'lab 00', '01', '02'] },
-      { title: 'Day 2: sessions', steps: ['09', '11', 'lab 11'] },
-      { title: 'Day 3: the request path, and quorums', steps: ['10', '07', '12', '14'] },
+      { title: 'Day 2: sessions and the client', steps: ['09', '11', 'lab 11', '10'] },
+      { title: 'Day 3: the request path, and quorums', steps: ['07', '12', 'lab 07', '14'] },
       { title: 'Day 4: a normal write', steps: ['lab 14', '17', 'lab 17'] },
       { title: 'Day 5: leader election', steps: ['15', 'lab 15'] },
       { title: 'Day 6: recovery', steps: ['29', 'lab 29', '16'] },

@@ -27,7 +27,7 @@ export interface SyncDependencies<R> {
   readonly clock: Clock;
   /** Adds the request's transaction to the log's buffer. An ensemble member omits it, and appends before `process`. */
   append?(request: R): void;
-  /** Called after a batch has been passed to the next processor. */
+  /** Called after requests have been passed on. The server then writes their replies, with one system call per socket. */
   onBatchDone(): void;
   /** Called if writing the log or the next processor fails. No further requests are passed on. */
   onFailure(error: unknown): void;
@@ -39,7 +39,9 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   private readonly log: DurableLog;
   private readonly next: RequestProcessor<R>;
 
+  /** The requests that wait for the next batch. */
   protected queued: R[] = [];
+  /** Whether a call of `flush` is pending. */
   protected isScheduled = false;
   /** When the flush that is in flight began; null when there is none. */
   private flushStartMs: number | null = null;
@@ -68,13 +70,19 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     this.isStopped = true;
   }
 
-  /** Waits until the end of the event loop turn, so that writes from other connections can share the fsync. */
+  /**
+   * Waits until the end of the event loop turn, so that writes from other connections can share the fsync. A timer would
+   * collect more of them, but it would also delay a client that is alone.
+   *
+   * @lab 07.3
+   */
   protected scheduleFlush(): void {
     if (this.isScheduled || this.flushStartMs !== null) return;
     this.isScheduled = true;
     this.dependencies.clock.atEndOfTurn(() => this.flush());
   }
 
+  /** Starts the fsync that `scheduleFlush` has asked for. */
   protected flush(): void {
     this.isScheduled = false;
     if (!this.isStopped) this.flushAsync();
@@ -89,6 +97,11 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     );
   }
 
+  /**
+   * Starts the next fsync before the finished batch is answered, so that the two overlap.
+   *
+   * @lab 07.4
+   */
   protected onFlushed(batch: readonly R[]): void {
     this.flushStartMs = null;
     if (this.isStopped) return;
@@ -96,12 +109,16 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     this.forwardBatch(batch);
   }
 
-  /** Starts the next fsync before a batch is answered, so that the two overlap. */
+  /** The requests that arrived during an fsync have waited long enough, so their flush is not scheduled. */
   protected startNextFlush(): void {
     if (this.queued.length > 0) this.flushAsync();
   }
 
-  /** Dequeues up to `maxBatchSize` requests and appends them to the log. */
+  /**
+   * Dequeues up to `maxBatchSize` requests and appends them to the log.
+   *
+   * @lab 07.1
+   */
   protected appendNextBatch(): R[] {
     const { maxBatchSize } = this.settings;
     const fitsInBatch = maxBatchSize === 0 || this.queued.length <= maxBatchSize;
@@ -111,6 +128,11 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     return batch;
   }
 
+  /**
+   * Passes on the whole batch before the replies are written, so that those to one client share a system call.
+   *
+   * @lab 07.2
+   */
   protected forwardBatch(batch: readonly R[]): void {
     try {
       for (const request of batch) this.next.process(request);

@@ -7,11 +7,13 @@ export interface LabManifest {
   readonly goal: string;
   /** The name of the chapter's file with the gaps, and of the learner's copy: `expiry-queue.ts`. */
   readonly file: string;
+  /** The folder in chapters/ that has the file. Default: the lab's own chapter. */
+  readonly fileChapter?: string;
   /** The estimated range, for a learner who has read the chapter. */
   readonly effortMinutes: readonly [number, number];
   /** Labs or chapters that are recommended first: `04`. */
   readonly after: readonly string[];
-  /** In source order. */
+  /** In the order in which a learner fills them. */
   readonly gaps: readonly GapInfo[];
   /** The total over all checks, verified by `npm run labs:verify`. */
   readonly points: number;
@@ -32,6 +34,14 @@ export interface GapInfo {
   readonly title: string;
   /** From a nudge to nearly the answer. */
   readonly hints: readonly string[];
+  /** The starter's body for the gap's one function, which is correct but misses the gap's budgets. Default: it throws. */
+  readonly slowBody?: string;
 }
 
 export const defineLab = (manifest: LabManifest): LabManifest => manifest;
+
+export const hasSlowStarter = ({ gaps }: LabManifest): boolean => gaps.some(({ slowBody }) => slowBody !== undefined);
+
+/** The module that the learner's file replaces: `11-session-buckets/expiry-queue`. */
+export const labModuleOf = (folder: string, { file, fileChapter = folder }: LabManifest): string =>
+  `${fileChapter}/${file.replace(/\.ts$/, '')}`;

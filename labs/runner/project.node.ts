@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { copyTree, removeTree } from '#runtime/node/file-tree.node.js';
-import type { LabManifest } from './manifest.js';
+import { type LabManifest, labModuleOf } from './manifest.js';
 
 export const projectRoot = resolve(fileURLToPath(new URL('../..', import.meta.url)));
 
@@ -53,7 +53,7 @@ export class Workspace {
     return join(this.root, ...parts);
   }
   referenceFile({ folder, manifest }: Lab): string {
-    return this.path('chapters', folder, manifest.file);
+    return this.path('chapters', `${labModuleOf(folder, manifest)}.ts`);
   }
   learnerFile({ folder, manifest }: Lab): string {
     return this.path('labs', folder, manifest.file);
@@ -104,7 +104,7 @@ async function loadLab(root: string, folder: string): Promise<Lab> {
     folder,
     manifest: module.default,
     condition: `lab-${number}`,
-    specifier: `#${folder}/${basename(module.default.file, '.ts')}.js`,
+    specifier: `#${labModuleOf(folder, module.default)}.js`,
   };
 }
 

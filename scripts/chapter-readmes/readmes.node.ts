@@ -79,8 +79,11 @@ function renderChapter({ folder, title, description, lesson, support, hasFacts, 
   ].join('\n\n');
 }
 
-const labNote = ({ number, folder, manifest }: Lab): string =>
-  `If you read only one file, read ${link(manifest.file)}. It is also the answer to ${link(`lab ${Number(number)}`, `../../labs/${folder}/README.md`)}.`;
+function labNote({ number, folder, manifest: { file, fileChapter } }: Lab): string {
+  const lab = link(`lab ${Number(number)}`, `../../labs/${folder}/README.md`);
+  if (fileChapter) return `The answer to ${lab} is ${link(file, `../${fileChapter}/${file}`)}.`;
+  return `If you read only one file, read ${link(file)}. It is also the answer to ${lab}.`;
+}
 
 function renderContents(chapters: readonly Chapter[]): string {
   const rows = chapters.map(

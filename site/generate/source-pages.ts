@@ -49,9 +49,10 @@ function listFolder(folder: string, pages: ReadonlySet<string>): Pick<SourcePage
 
 function relatedPages(path: string, text: string): SourcePage['related'] {
   const chapter = chapterOf(path);
-  const lab = labs.find(({ number }) => number === chapter?.number);
+  const taggedLab = /@lab (\d\d)/.exec(text)?.[1];
+  const lab = labs.find(({ number }) => number === (taggedLab ?? chapter?.number));
   const api = ENTRY_POINTS.includes(path) ? '/api/zoowalk' : apiUrl(path);
-  const labNote = /@lab \d/.test(text) ? ' (this file is its answer)' : '';
+  const labNote = taggedLab ? ' (this file is its answer)' : '';
   return [
     ...(chapter ? [{ label: `Chapter ${chapter.number}: ${chapter.label}`, href: chapterUrl(chapter.folder) }] : []),
     ...(lab ? [{ label: `Lab ${lab.number}${labNote}`, href: labUrl(lab.folder) }] : []),

@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
-import type { LabManifest } from '../../labs/runner/manifest';
+import { type LabManifest, labModuleOf } from '../../labs/runner/manifest';
 import { routePath } from '../../scripts/site/address.node';
 import { chapterUrl, labEditorUrl, labs, labUrl, project } from '../book';
 import { readProjectFile } from '../project-file';
@@ -43,7 +43,7 @@ export async function labData(folder: string): Promise<LabData> {
     manifest,
     directories: Object.fromEntries((manifest.dataDirectories ?? []).map((name) => [name, readDirectory(name)])),
     starter: readProjectFile(join('labs', folder, 'starter', manifest.file)),
-    reference: readProjectFile(join('chapters', folder, manifest.file)),
+    reference: readProjectFile(join('chapters', `${labModuleOf(folder, manifest)}.ts`)),
     namesVersion,
     taskHref: labUrl(folder),
     chapterHref: chapterUrl(folder),

@@ -27,6 +27,15 @@ async function runChecks(page: Page): Promise<string | null> {
 }
 
 describeSite('a lab in the browser', (site) => {
+  test('the slow starter of lab 7 shows its figures and its timeline, also on a phone', async () => {
+    await site.visit('/labs/07-standalone-startup/editor/', { viewport: NARROW }, async (page) => {
+      await runChecks(page);
+      expect(await page.locator('[data-report] [data-timeline]').textContent()).toContain('writes per fsync: 1');
+      expect(await page.locator('[data-check="m1"]').innerText()).toContain('yours 495, target 25,000');
+      expect(await accessibilityProblems(page)).toEqual([]);
+    });
+  });
+
   test('a reader passes lab 15, kills the leader that their code elected, and sees the logs converge', async () => {
     await site.visit('/labs/15-fast-leader-election/', {}, async (page) => {
       await page.getByRole('link', { name: 'Do this lab in your browser' }).click();

@@ -1,6 +1,7 @@
 /** Tests the code that a lab's worker runs, without a browser: it must agree with `npm run lab` on every lab. */
 import { describe, expect, test } from 'vitest';
 import { firstFailure } from '../../labs/runner/grading/result.js';
+import { hasSlowStarter } from '../../labs/runner/manifest.js';
 import { unpackRecording } from '../../labs/runner/player/recording.js';
 import { findLab, type Lab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
 import type { CheckSelection } from '../../labs/runner/sandbox/protocol.js';
@@ -32,8 +33,12 @@ async function grade(lab: Lab, source: string, selection: Partial<CheckSelection
 describe.each(labs)('lab $number', (lab) => {
   const { starter, simulations } = dataOf(lab);
 
-  test('the starter fails only on unwritten gaps, at a line that throws', async () => {
-    const run = await grade(lab, starter);
+  test('the starter fails only at a line that throws, or else on a budget with a timeline', async () => {
+    const run = await grade(lab, starter, { slowChecks: hasSlowStarter(lab.manifest) ? ['m1'] : null });
+    if (hasSlowStarter(lab.manifest)) {
+      expect(firstFailure(run)).toMatchObject({ id: 'm1', timeline: { lanes: expect.any(Array) } });
+      return;
+    }
     expect(run.checks.filter(({ state }) => state === 'failed')).toEqual([]);
     const { place } = firstFailure(run)?.failure ?? {};
     expect(starter.split('\n')[(place?.line ?? 0) - 1]).toContain('throw new Error(');

@@ -16,7 +16,7 @@ const registry = ts.createDocumentRegistry(true, '/');
 const starterOf = (lab: Lab): string => readText(workspace.starterFile(lab));
 const referenceOf = (lab: Lab): string => readText(workspace.referenceFile(lab));
 const serviceOf = (lab: Lab): LabLanguageService =>
-  new LabLanguageService(files, { folder: lab.folder, file: lab.manifest.file, starter: starterOf(lab) }, registry);
+  new LabLanguageService(files, { ...lab, starter: starterOf(lab) }, registry);
 
 test.each(labs)('the starter of lab $number has no errors, and its reference passes', (lab) => {
   const service = serviceOf(lab);

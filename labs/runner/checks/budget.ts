@@ -6,5 +6,8 @@ export const roundCost = (value: number): number => Math.round(value * 100) / 10
 
 export const formatCount = (value: number): string => value.toLocaleString('en-US');
 
-export const formatCost = ({ unit, used, reference, limit }: Cost): string =>
-  `${unit}: yours ${formatCount(used)}, reference ${formatCount(reference)}, budget ${formatCount(limit)}`;
+export function formatCost({ unit, used, reference, limit, ideal }: Cost): string {
+  const [yours, theirs] = [`${unit}: yours ${formatCount(used)}`, `reference ${formatCount(reference)}`];
+  if (ideal === undefined) return `${yours}, ${theirs}, budget ${formatCount(limit)}`;
+  return `${yours}, target ${formatCount(limit)};\n${theirs}, limit of the model ${formatCount(ideal)}`;
+}

@@ -17,7 +17,14 @@
  */
 
 import { toFailure } from '../grading/failure.js';
-import { type CheckInfo, type CheckResult, type Cost, isGapCorrect, type Trace } from '../grading/result.js';
+import {
+  type CheckInfo,
+  type CheckResult,
+  type Cost,
+  isGapCorrect,
+  type Timeline,
+  type Trace,
+} from '../grading/result.js';
 import { Attempt, Mismatch } from './attempt.js';
 import { formatCost, formatCount, roundCost } from './budget.js';
 import { Comparison, type ComparisonSpec } from './comparison.js';
@@ -43,6 +50,8 @@ export type SimulatedOptions = CheckOptions & {
 
 /** `labs:verify` checks that the reference solution costs exactly `reference`. */
 export type BudgetOptions = CheckOptions & Omit<Cost, 'used'>;
+
+export type Measured = number | { readonly used: number; readonly timeline: Timeline };
 
 /** A check registered by a grade file. */
 export interface Check {
@@ -122,15 +131,22 @@ export function explored<System, Step, Config = undefined>(
  * Registers a budget. It has one fixed seed, for teachers too, and runs only if the code is correct.
  * @param measure runs a workload, asserts that the work was done, and returns its cost
  */
-export function budget(options: BudgetOptions, measure: (attempt: SimulatedAttempt) => number | Promise<number>): void {
-  const { unit, reference, limit } = options;
+export function budget(
+  options: BudgetOptions,
+  measure: (attempt: SimulatedAttempt) => Measured | Promise<Measured>,
+): void {
+  const { gap, name, invariant, points, situations, ...terms } = options;
+  const { unit, limit, isMinimum } = terms;
   register('budget', options, async () => {
     let details: CheckOutcome['details'] = {};
     const outcome = await runSimulation(BUDGET_SEED, async (attempt) => {
-      const cost = { unit, used: roundCost(await measure(attempt)), reference, limit };
-      details = { cost, measured: formatCost(cost) };
-      if (cost.used <= limit) return;
-      throw new Mismatch(unit, undefined, `at most ${formatCount(limit)}`, formatCount(cost.used));
+      const measured = await measure(attempt);
+      const { used, ...extras } = typeof measured === 'number' ? { used: measured } : measured;
+      const cost = { ...terms, used: roundCost(used) };
+      details = { cost, measured: formatCost(cost), ...extras };
+      if (isMinimum ? cost.used >= limit : cost.used <= limit) return;
+      const expected = `at ${isMinimum ? 'least' : 'most'} ${formatCount(limit)}`;
+      throw new Mismatch(unit, undefined, expected, formatCount(cost.used));
     });
     return { ...outcome, details };
   });

@@ -39,13 +39,23 @@ function toEmptyResults({ reason, passedOver }: MissingSubmission): object {
 
 function toGradescopeResults(lab: Lab, { result, file, passedOver }: GradedFile): object {
   const report = formatReport(result, { ...createReportContext(lab, result), isDemonstration: true }, PLAIN_THEME);
+  const leaderboard = toLeaderboard(result);
   return {
     score: result.points,
     max_score: result.of,
     output: [...formatChoice(file, passedOver), report].join('\n'),
     output_format: 'text',
     tests: result.checks.map((check) => toGradescopeTest(check, result)),
+    ...(leaderboard.length > 0 && { leaderboard }),
   };
+}
+
+/** An answer is ranked even if it misses a target, but only if it is correct: incorrect code can be arbitrarily fast. */
+export function toLeaderboard({ checks, obstacle }: Pick<GradeResult, 'checks' | 'obstacle'>): object[] {
+  if (obstacle !== null || checks.some(({ state, cost }) => state !== 'passed' && cost === undefined)) return [];
+  return checks.flatMap(({ cost }) =>
+    cost?.leaderboard ? [{ name: cost.leaderboard, value: cost.used, order: cost.isMinimum ? 'desc' : 'asc' }] : [],
+  );
 }
 
 const toGradescopeTest = (
@@ -55,6 +65,8 @@ const toGradescopeTest = (
   name: `${id} (gap ${gap}) ${name}`,
   score: state === 'passed' && overallState !== 'refused' ? points : 0,
   max_score: points,
+  // Otherwise, Gradescope would show 0 of 0 points as a pass.
+  ...(points === 0 && { status: state === 'passed' ? 'passed' : 'failed' }),
   ...(state === 'not run' ? { output: 'not run: a prerequisite failed' } : {}),
   ...(failure === null ? {} : { output: failure.summary }),
 });

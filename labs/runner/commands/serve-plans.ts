@@ -22,6 +22,7 @@ export const SERVE_PLANS: Readonly<Record<string, ServePlan>> = {
   '04': STANDALONE,
   '05': { note: 'It runs once, now, and generates the records that the server uses.' },
   '06': STANDALONE,
+  '07': STANDALONE,
   '08': ELECTION,
   '09': STANDALONE,
   '11': STANDALONE,

@@ -80,7 +80,7 @@ function describeLearnerFile(lab: Lab): string {
   const path = projectWorkspace.learnerFile(lab);
   const unwritten = unwrittenGaps(readText(path));
   return [
-    `Using your ${displayPath(projectWorkspace, path)} instead of chapters/${lab.folder}/${lab.manifest.file}.`,
+    `Using your ${displayPath(projectWorkspace, path)} instead of ${displayPath(projectWorkspace, projectWorkspace.referenceFile(lab))}.`,
     SERVE_PLANS[lab.number]?.note ?? [],
     unwritten.length > 0
       ? `Not written yet: ${unwritten.join(', ')}. A server fails when it reaches such a gap, and its log names the line.`

@@ -63,9 +63,16 @@ test('a starter has open gaps and no helpers, and is otherwise unchanged', () =>
 });
 
 test('gaps that stay filled keep their helpers', () => {
-  const text = createStarter('queue.ts', FILE, (id) => id === '11.3');
+  const text = createStarter('queue.ts', FILE, [{ id: '11.3' }]);
   expect(text).toBe(
     FILE.replace('=> text + text', "=> {\n  throw new Error('lab 11.3 is not written yet: twice');\n}"),
+  );
+});
+
+test('a slow body replaces the throw, and nothing marks its function', () => {
+  const tagged = '/**\n * Adds.\n *\n * @lab 07.1\n */\nfunction add(): void {\n  fast();\n}\n';
+  expect(createStarter('a.ts', tagged, [{ id: '07.1', slowBody: 'slow();\nslower();' }])).toBe(
+    '/** Adds. */\nfunction add(): void {\n  slow();\n  slower();\n}\n',
   );
 });
 

@@ -2,11 +2,12 @@
  * Finds gaps, the functions that a lab leaves to the learner, and generates starters. A gap has the tag `@lab 11.2` in
  * its doc comment. A declaration that only gaps use is tagged `@lab 11.2 helper`.
  *
- * A starter is the chapter's file with each tagged body replaced by a throw that names the gap, and each helper
- * removed. contracts.ts replaces its comments, and the rest of the file is preserved byte for byte.
+ * A starter is the chapter's file with each tagged body replaced by a throw that names the gap, or by its slow body, and
+ * each helper removed. contracts.ts replaces its comments, and the rest of the file is preserved byte for byte.
  */
 import ts from 'typescript';
 import { unwrittenMessage } from '../grading/unwritten.js';
+import type { GapInfo } from '../manifest.js';
 import { commentsOf, extentOf, parse, splice, symbolOf } from './declarations.js';
 
 export interface Gap {
@@ -56,17 +57,23 @@ export function findGaps(path: string, text: string): Gap[] {
 
 /**
  * Generates the file that the learner starts from.
- * @param isOpen selects the gaps to leave open, to model a partial answer. Default: all
+ * @param open the gaps to leave open; fewer model a partial answer. Default: all, without slow bodies
  */
-export function createStarter(path: string, text: string, isOpen: (id: string) => boolean = () => true): string {
+export function createStarter(path: string, text: string, open?: readonly Pick<GapInfo, 'id' | 'slowBody'>[]): string {
   let result = text;
-  const gaps = outermostGaps(findGaps(path, text).filter(({ id }) => isOpen(id)));
+  const infoOf = ({ id }: Gap): Pick<GapInfo, 'slowBody'> | undefined => open?.find((info) => info.id === id);
+  const gaps = outermostGaps(findGaps(path, text).filter((gap) => open === undefined || infoOf(gap)));
   for (const gap of gaps.sort((a, b) => b.start - a.start)) {
-    const body = `{\n${gap.indent}  throw new Error('${unwrittenMessage(gap)}');\n${gap.indent}}`;
+    const statements = infoOf(gap)?.slowBody ?? `throw new Error('${unwrittenMessage(gap)}');`;
+    const body = `{\n${statements.replace(/^/gm, `${gap.indent}  `)}\n${gap.indent}}`;
     result = splice(result, gap.start, gap.end, gap.role === 'helper' ? '' : body);
   }
-  return result;
+  return gaps.some((gap) => infoOf(gap)?.slowBody) ? withoutLabTags(result) : result;
 }
+
+/** Finding the slow functions is the learner's task. A comment of one line is closed up, so that its shape does not mark them. */
+const withoutLabTags = (text: string): string =>
+  text.replace(/^(?: *\*\n)? *\* @lab .*\n/gm, '').replace(/\/\*\*\n *\* (.*)\n *\*\//g, '/** $1 */');
 
 /** Removes the line comments inside the gaps. They describe the reference, and would be false in another answer. */
 export function withoutGapComments(path: string, text: string): string {

@@ -7,6 +7,7 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withImportRule } from '../grading/import-rule.js';
+import { labModuleOf } from '../manifest.js';
 import {
   ensureDir,
   type Lab,
@@ -51,7 +52,7 @@ function generatedFiles(labs: readonly Lab[], workspace: Workspace): Map<string,
   const files = new Map<string, string>();
   for (const lab of labs) {
     checkGaps(lab, workspace);
-    const starter = createStarter(workspace.referenceFile(lab), solvedStarter(workspace, lab));
+    const starter = createStarter(workspace.referenceFile(lab), solvedStarter(workspace, lab), lab.manifest.gaps);
     files.set(workspace.starterFile(lab), withImportRule(starter));
   }
   checkNoOtherTags(labs, workspace);
@@ -95,7 +96,10 @@ function renderPackageJson(labs: readonly Lab[], workspace: Workspace): string {
   const json = JSON.parse(readText(workspace.path('package.json'))) as { imports: Record<string, unknown> };
   const others = Object.entries(json.imports).filter(([name]) => name.includes('*'));
   const exact = labs.flatMap(({ specifier, condition, folder, manifest }): [string, unknown][] => [
-    [specifier, { [condition]: `./labs/${folder}/${manifest.file}`, default: `./chapters/${folder}/${manifest.file}` }],
+    [
+      specifier,
+      { [condition]: `./labs/${folder}/${manifest.file}`, default: `./chapters/${labModuleOf(folder, manifest)}.ts` },
+    ],
     ...Object.entries(manifest.substitutes ?? {}).map(([name, path]): [string, unknown] => [
       name,
       { [condition]: `./chapters/${path}`, default: `./chapters/${name.slice(1).replace(/\.js$/, '.ts')}` },

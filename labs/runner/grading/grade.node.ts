@@ -259,7 +259,7 @@ class Grader {
     if (obstacle?.why === 'refused') return 'refused';
     if (options.only) return 'partial run';
     if (this.isPassingSoFar) return 'passed';
-    const failsAsStarter = checks.every(({ state }) => state === 'unwritten' || state === 'not run');
+    const failsAsStarter = checks.every(({ state, cost }) => state !== 'failed' || cost !== undefined);
     return isStarter(workspace, lab) && obstacle === null && failsAsStarter ? 'expected start' : 'failed';
   }
 

@@ -30,6 +30,7 @@ export interface CheckResult extends CheckInfo {
   readonly measured?: string;
   /** For a budget. */
   readonly cost?: Cost;
+  readonly timeline?: Timeline;
   /** How often the check reached each situation that it lists. */
   readonly reached?: Readonly<Record<string, number>>;
   /** Set if a search stopped at its limit of states, before its limit of steps. */
@@ -45,7 +46,26 @@ export interface Cost {
   /** What the reference solution uses. */
   readonly reference: number;
   readonly limit: number;
+  /** Whether more is better, so that `limit` is the least that passes. */
+  readonly isMinimum?: true;
+  /** The figure that no answer can beat. */
+  readonly ideal?: number;
+  /** The name of the figure's column on Gradescope's leaderboard, if it has one. */
+  readonly leaderboard?: string;
 }
+
+/** Where the time of a measured run goes. */
+export interface Timeline {
+  readonly caption: string;
+  readonly lanes: readonly {
+    readonly name: string;
+    /** A digit for each slot of time, from 0 (idle) to `FULL_LEVEL`. */
+    readonly levels: string;
+    readonly note: string;
+  }[];
+}
+
+export const FULL_LEVEL = 8;
 
 export interface Failure extends Trace {
   readonly kind: 'wrong' | 'error' | 'unwritten' | 'hang' | 'memory' | 'crash';
@@ -97,7 +117,7 @@ export interface GradeResult {
   readonly violated?: readonly SafetyInvariant[];
   /** The points of the checks that passed, if a violation capped them. */
   readonly pointsBeforeCap?: number;
-  /** `expected start`: the file is the untouched starter, and fails only on unwritten gaps. */
+  /** `expected start`: the file is the untouched starter, and fails only on unwritten gaps or on budgets. */
   readonly state: 'passed' | 'failed' | 'expected start' | 'refused' | 'partial run';
   /** The types are `not run` only in an early result. `none`: the lab has no such layer. */
   readonly layers: Readonly<Record<Layer, 'passed' | 'failed' | 'not run' | 'none'>>;

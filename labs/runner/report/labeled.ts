@@ -3,14 +3,16 @@ import { type Theme, truncate, wrap } from './theme.js';
 
 const INDENT = 13;
 
+/** The columns beside a label. */
+export const labeledWidth = ({ terminal }: Theme): number => terminal.width - INDENT - 3;
+
 export function formatLabeled(
   label: string,
   texts: readonly string[],
   theme: Theme,
   style: (text: string) => string = (text) => text,
 ): string[] {
-  const width = theme.terminal.width - INDENT - 3;
-  const lines = texts.flatMap((text) => wrap(text, width));
+  const lines = texts.flatMap((text) => wrap(text, labeledWidth(theme)));
   return lines.map(
     (line, index) => `  ${index === 0 ? theme.bold(label.padEnd(INDENT)) : ' '.repeat(INDENT)} ${style(line)}`,
   );

@@ -22,6 +22,10 @@ export const TRACE_LABELS = {
   benchmark: 'Measured',
 } as const;
 
+/** A layer without points only has to pass for the budgets to run. */
+export const formatLayerScore = (points: number, of: number): string =>
+  of === 0 ? 'required, no points' : `${points} of ${of} points`;
+
 /** A shortest counterexample or a shrunk sequence, which probably shows the same bug without a server. */
 export function minimalCase(result: Pick<GradeResult, 'checks'>, { layer }: CheckResult): Failure | null {
   const counterexample = failedCheckOf('search', result);

@@ -71,6 +71,14 @@ const FAILED = result({
   checks: [check('u1'), check('u2', { state: 'failed', failure: FAILURE }), check('s1', { state: 'not run' })],
 });
 
+test('a missed target shows its timeline, which a narrow terminal cuts off', () => {
+  const timeline = { caption: '24 ms', lanes: [{ name: 'disk', levels: '048'.repeat(20), note: 'busy 50%' }] };
+  const missed = result({ checks: [check('m1', { layer: 'budget', state: 'failed', failure: FAILURE, timeline })] });
+  expect(formatReport(missed, CONTEXT, plain)).toMatch(/\n {2}disk +(·▄█){20}\n +busy 50%\n/);
+  const narrow = new Theme({ width: 46, hasColor: false, hasUnicode: false });
+  expect(formatReport(missed, CONTEXT, narrow)).toMatch(/\n {2}disk +(\.-#){10}\n +busy 50%\n/);
+});
+
 test('the checked value is named if it is not the result of the last call', () => {
   const failure = { ...FAILURE, subject: 'the data of /n0' };
   const failed = result({ checks: [check('u2', { state: 'failed', failure })] });

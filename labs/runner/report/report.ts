@@ -17,8 +17,8 @@ import {
   type Trace,
 } from '../grading/result.js';
 import type { UnwrittenGap } from '../grading/unwritten.js';
-import { formatLabeled, formatRule } from './labeled.js';
-import { LAYER_LABELS, minimalCase } from './outline.js';
+import { formatLabeled, formatRule, labeledWidth } from './labeled.js';
+import { formatLayerScore, LAYER_LABELS, minimalCase } from './outline.js';
 import { type Theme, truncate, wrap } from './theme.js';
 import { formatTrace, type TraceOptions } from './trace.js';
 
@@ -141,7 +141,7 @@ function formatLayer(layer: Layer, result: GradeResult, theme: Theme): string[] 
     return [layer === 'types' ? heading : `${heading}${theme.dim('not run yet')}`];
   }
   const sum = (results: readonly CheckResult[]): number => results.reduce((total, { points }) => total + points, 0);
-  const score = `${sum(checks.filter((check) => check.state === 'passed'))} of ${sum(checks)} points`;
+  const score = formatLayerScore(sum(checks.filter((check) => check.state === 'passed')), sum(checks));
   const isExpanded = state !== 'passed' || checks.some(({ measured }) => measured !== undefined) || isPartial;
   return [`${heading}${score}`, ...(isExpanded ? checks.flatMap((check) => formatCheck(check, theme)) : [])];
 }
@@ -155,7 +155,7 @@ function formatCheck(check: CheckResult, theme: Theme): string[] {
     unwritten: theme.warn(symbols.open),
     'not run': theme.dim(symbols.open),
   }[state];
-  const score = `${state === 'passed' ? points : 0}/${points}`;
+  const score = points === 0 ? '' : `${state === 'passed' ? points : 0}/${points}`;
   const left = `      ${symbol} ${theme.dim(id.padEnd(3))} ${gap}  `;
   const availableWidth = terminal.width - 6 - symbols.open.length - 12 - score.length - 1;
   const lines = wrap(name, availableWidth);
@@ -170,17 +170,18 @@ function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme
   const sum = `${result.points} of ${result.of} points`;
   const { path } = context;
   switch (result.state) {
-    case 'passed':
+    case 'passed': {
+      const fits = `  ${sum}. Graded file: ${path}.`.length <= theme.terminal.width;
       return [
-        `  ${theme.good(theme.bold(sum))}. Graded file: ${path}.`,
+        `  ${theme.good(theme.bold(sum))}. Graded file:${fits ? ' ' : '\n  '}${path}.`,
         ...(context.isDemonstration ? [] : ['', ...formatLabeled('Next', nextStepsAfterPass(context), theme)]),
       ];
+    }
     case 'expected start': {
       const gaps = new Set(result.checks.map(({ gap }) => gap)).size;
-      return [
-        `  ${theme.bold(sum)}, as expected for the starter. Fill the ${gaps === 1 ? 'gap' : `${gaps} gaps`} in`,
-        `  ${theme.name(path)}`,
-      ];
+      const isSlow = result.layers.budget === 'failed';
+      const task = isSlow ? 'It is correct, but slow. Edit' : `Fill the ${gaps === 1 ? 'gap' : `${gaps} gaps`} in`;
+      return [`  ${theme.bold(sum)}, as expected for the starter. ${task}`, `  ${theme.name(path)}`];
     }
     case 'refused':
       return [`  ${theme.bad(theme.bold('0 points'))}: the file was rejected.`];
@@ -297,8 +298,18 @@ function formatWhatFailed(
     ...formatLabeled('Invariant', [check.invariant], theme),
     ...formatTrace(check.layer, { ...failure, seed: publicSeedOf(check) }, options, theme),
     ...formatExpectedAndGot(failure, theme),
+    ...formatTimeline(check, theme),
     ...formatLocation(failure, context, theme),
   ];
+}
+
+function formatTimeline({ timeline }: CheckResult, theme: Theme): string[] {
+  if (timeline === undefined) return [];
+  const lanes = timeline.lanes.flatMap(({ name, levels, note }) => {
+    const bars = levels.slice(0, labeledWidth(theme)).replace(/\d/g, (level) => theme.symbols.levels.charAt(+level));
+    return [...formatLabeled(name, [bars], theme, theme.name), ...formatLabeled('', [note], theme)];
+  });
+  return ['', ...formatLabeled('Timeline', [timeline.caption], theme), '', ...lanes];
 }
 
 function formatNextSteps(
@@ -356,6 +367,7 @@ function formatPassingCheck(check: CheckResult, trace: Trace, context: ReportCon
       { extent: replayExtent(context), failureText: null, replayFile: context.replayFile },
       theme,
     ),
+    ...formatTimeline(check, theme),
     ...formatReached(check, theme),
     '',
     `  ${theme.good('The check passes.')}`,

@@ -43,6 +43,8 @@ export interface Symbols {
   readonly lost: string;
   readonly event: string;
   readonly rule: string;
+  /** One character for each level of a timeline. */
+  readonly levels: string;
 }
 
 const UNICODE: Symbols = {
@@ -56,6 +58,7 @@ const UNICODE: Symbols = {
   lost: '×',
   event: '●',
   rule: '─',
+  levels: '·▁▂▃▄▅▆▇█',
 };
 
 const ASCII: Symbols = {
@@ -69,6 +72,7 @@ const ASCII: Symbols = {
   lost: 'x',
   event: '*',
   rule: '-',
+  levels: '.__--==##',
 };
 
 export { truncate, wrap } from '#simulator/diagram/fit-text.js';

@@ -56,6 +56,17 @@ test('a starter must fail only on unwritten gaps', () => {
   );
 });
 
+test('each slow body must miss a budget of its own, and fail nothing else', () => {
+  const cost = { unit: 'fsyncs', used: 9, reference: 1, limit: 2 };
+  const missed = (id: string, gap: string): CheckResult => ({ ...check(id, gap, 'failed', 'too many'), cost });
+  const problemOf = (...checks: CheckResult[]): string | null =>
+    checkExpectation({ kind: 'slow', openGaps: ['07.2'] }, result('failed', checks));
+  expect(problemOf(check('m1', '07.1', 'passed'), missed('m2', '07.2'))).toBeNull();
+  expect(problemOf(missed('m1', '07.1'), missed('m2', '07.2'))).toBe('check m1 fails: too many');
+  expect(problemOf(check('s1', '07.2', 'failed', 'a lost write'))).toBe('check s1 fails: a lost write');
+  expect(problemOf(check('m2', '07.2', 'passed'))).toBe('the slow body of gap 07.2 meets all its budgets');
+});
+
 test('a partial answer must pass its written gaps and report the others as unwritten', () => {
   const expectation = { kind: 'on the way', upTo: '11.1' } as const;
   const good = [check('u1', '11.1', 'passed'), check('u2', '11.2', 'unwritten')];

@@ -14,6 +14,8 @@ export type Expectation =
   | { readonly kind: 'starter' }
   /** The gaps up to `upTo` are written: their checks pass, and the others report an unwritten gap. */
   | { readonly kind: 'on the way'; readonly upTo: string }
+  /** These gaps have their slow bodies: each misses a budget of its own, and all other checks pass. */
+  | { readonly kind: 'slow'; readonly openGaps: readonly string[] }
   | { readonly kind: 'full marks' }
   /** A right answer that faces only some of the slow checks. Default: all but the searches. */
   | { readonly kind: 'no failure'; readonly slowChecks?: readonly string[] }
@@ -35,6 +37,8 @@ export function checkExpectation(expectation: Expectation, result: GradeResult):
       return checkStarter(result);
     case 'on the way':
       return checkPartialAnswer(expectation.upTo, result);
+    case 'slow':
+      return checkSlowAnswer(expectation.openGaps, result);
     case 'full marks':
       return checkFullMarks(result);
     case 'no failure':
@@ -62,6 +66,14 @@ function checkPartialAnswer(upTo: string, { checks, violated }: GradeResult): st
     if (!isWritten && state !== 'unwritten') return `check ${id} does not detect that gap ${gap} is unwritten`;
   }
   return null;
+}
+
+function checkSlowAnswer(openGaps: readonly string[], { checks }: GradeResult): string | null {
+  const failed = checks.filter(({ failure }) => failure !== null);
+  const unexpected = failed.find(({ cost, gap }) => cost === undefined || !openGaps.includes(gap));
+  if (unexpected) return `check ${unexpected.id} fails: ${unexpected.failure?.summary}`;
+  const unnoticed = openGaps.find((gap) => !failed.some((check) => check.gap === gap));
+  return unnoticed === undefined ? null : `the slow body of gap ${unnoticed} meets all its budgets`;
 }
 
 const gapNumber = (gap: string): number => Number(gap.slice(3));

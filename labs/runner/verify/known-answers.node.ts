@@ -100,6 +100,6 @@ function readAnswer(lab: Lab, base: string, path: string): Answer {
     return { name, text: applyAnswerPatch(base, text), description: text.split(/^@@ /m, 1).join().trim() };
   } catch (error) {
     if (!(error instanceof PatchError)) throw error;
-    throw new LabError(`${path} does not apply to chapters/${lab.folder}/${lab.manifest.file}: ${error.message}`);
+    throw new LabError(`${path} does not apply to the reference ${lab.manifest.file}: ${error.message}`);
   }
 }

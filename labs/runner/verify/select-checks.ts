@@ -18,6 +18,7 @@ export function selectChecks(expectation: Expectation, depth: Depth): GradeOptio
       // As in a class, where the simulations must not mistake an unwritten gap for an unsafe one.
       return depth === 'full' ? { keepGoing: true, withBenchmark: false } : {};
     case 'starter':
+    case 'slow':
     case 'reference':
       return {};
     case 'full marks':

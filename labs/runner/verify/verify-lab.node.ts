@@ -12,6 +12,7 @@ import { grade } from '../grading/grade.node.js';
 import { withImportRule } from '../grading/import-rule.js';
 import type { BlockingError } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
+import { hasSlowStarter } from '../manifest.js';
 import { migrateSource } from '../migration/migrate-source.node.js';
 import { readReleasedAnswers } from '../migration/released-answers.node.js';
 import { type Lab, projectWorkspace, readText, type Workspace } from '../project.node.js';
@@ -134,12 +135,14 @@ function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
   const path = projectWorkspace.referenceFile(lab);
   const reference = withImportRule(solvedStarter(projectWorkspace, lab));
   const starter = readText(projectWorkspace.starterFile(lab));
-  const ids = lab.manifest.gaps.map(({ id }) => id);
+  const { gaps } = lab.manifest;
+  const slowFrom = (index: number): Expectation | null =>
+    hasSlowStarter(lab.manifest) ? { kind: 'slow', openGaps: gaps.slice(index).map(({ id }) => id) } : null;
   return [
-    { name: STARTER, text: starter, expectation: { kind: 'starter' } },
-    ...ids.slice(0, -1).map((upTo, index): VerifyCase => {
-      const text = createStarter(path, reference, (id) => ids.indexOf(id) > index);
-      return { name: `gaps up to ${upTo}`, text, expectation: { kind: 'on the way', upTo } };
+    { name: STARTER, text: starter, expectation: slowFrom(0) ?? { kind: 'starter' } },
+    ...gaps.slice(0, -1).map(({ id: upTo }, index): VerifyCase => {
+      const text = createStarter(path, reference, gaps.slice(index + 1));
+      return { name: `gaps up to ${upTo}`, text, expectation: slowFrom(index + 1) ?? { kind: 'on the way', upTo } };
     }),
     { name: REFERENCE_ANSWER, text: reference, expectation: { kind: 'reference' } },
     ...readRightAnswers(projectWorkspace, lab).map(
@@ -205,5 +208,6 @@ const MIN_HINTS = 2;
 function lineRangeOf({ number, manifest }: Lab): [min: number, max: number] {
   // Lab 0 is a ten-minute introduction to the workflow.
   if (number === '00') return [5, 15];
+  if (hasSlowStarter(manifest)) return [10, 200];
   return manifest.isCapstone ? [200, 400] : [40, 200];
 }

@@ -11,6 +11,7 @@ import { elideMiddle, minimalCase, TRACE_LABELS } from '../../../labs/runner/rep
 import type { CheckSelection } from '../../../labs/runner/sandbox/protocol';
 import buttons from '../components/simulation/styles.module.css';
 import styles from './lab.module.css';
+import TimelineChart from './TimelineChart';
 import type { Grading } from './use-grading';
 
 interface Props {
@@ -63,6 +64,7 @@ export default function CheckReport({ check, grading, onShowLine, onRun, onWatch
           ['Output', printsOf(trace)],
         ]}
       />
+      {check.timeline && <TimelineChart timeline={check.timeline} />}
       {minimal && <Rows rows={[['Minimal case', minimal.sent.join('\n')], ...resultRows(minimal)]} />}
       <p className={styles.actions}>
         <button type="button" className={buttons.button} onClick={() => onRun({ only: [id], seeds, isReplay: true })}>

@@ -15,21 +15,27 @@ interface Props {
   readonly onShowLine: (line: number) => void;
 }
 
-/** Lists the gaps, leads to each in the editor, and reveals its hints one at a time. */
+/** Lists the gaps, leads to each that the file marks, and reveals its hints one at a time. */
 export default function Gaps({ gaps, source, suspect, shownHints, onHint, onShowLine }: Props): ReactNode {
   const unwritten = unwrittenGaps(source);
   return (
     <>
       <h2>Gaps and hints</h2>
       <ul className={styles.gaps}>
-        {gaps.map(({ id, title, hints }) => {
+        {gaps.map(({ id, title, hints, slowBody }) => {
           const shownCount = Math.min(shownHints[id] ?? 0, hints.length);
           return (
             <li key={id} className={clsx(id === suspect && styles.suspect)} data-gap={id}>
               <div>
-                <button type="button" className={styles.link} onClick={() => onShowLine(lineOfGap(source, id))}>
-                  {id} {title}
-                </button>
+                {slowBody === undefined ? (
+                  <button type="button" className={styles.link} onClick={() => onShowLine(lineOfGap(source, id))}>
+                    {id} {title}
+                  </button>
+                ) : (
+                  <span>
+                    {id} {title}
+                  </span>
+                )}
                 <span className={styles.note}>{unwritten.includes(id) && 'not written yet'}</span>
                 <button
                   type="button"

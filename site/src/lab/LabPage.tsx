@@ -3,6 +3,7 @@ import Head from '@docusaurus/Head';
 import Link from '@docusaurus/Link';
 import Layout from '@theme/Layout';
 import { lazy, type ReactNode, Suspense } from 'react';
+import { hasSlowStarter } from '../../../labs/runner/manifest';
 import type { LabData } from '../../plugins/lab-editor';
 import { HideAnswersFromNowOn } from '../components/HideAnswers';
 import NextStep from '../routes/NextStep';
@@ -25,8 +26,15 @@ export default function LabPage({ data }: { readonly data: LabData }): ReactNode
       <main className={styles.page}>
         <h1>{title}</h1>
         <p>
-          Read <Link to={taskHref}>the task</Link> and <Link to={chapterHref}>the chapter</Link> first. Then replace
-          each <code>throw</code> that says "not written yet" with your code. The comment above it is its contract.
+          Read <Link to={taskHref}>the task</Link> and <Link to={chapterHref}>the chapter</Link> first.{' '}
+          {hasSlowStarter(manifest) ? (
+            'The file is correct, but slow. Run the checks, find the bottleneck in the timeline, and remove it.'
+          ) : (
+            <>
+              Then replace each <code>throw</code> that says "not written yet" with your code. The comment above it is
+              its contract.
+            </>
+          )}
         </p>
         <BrowserOnly fallback={<p className={styles.placeholder}>The editor requires JavaScript.</p>}>
           {() => (

@@ -2,13 +2,14 @@ import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import { capOf, describeViolations } from '../../../labs/runner/grading/cap';
 import { type CheckResult, firstFailure, LAYERS, publicSeedOf } from '../../../labs/runner/grading/result';
-import { LAYER_LABELS } from '../../../labs/runner/report/outline';
+import { formatLayerScore, LAYER_LABELS } from '../../../labs/runner/report/outline';
 import type { CheckSelection } from '../../../labs/runner/sandbox/protocol';
 import type { LabData } from '../../plugins/lab-editor';
 import buttons from '../components/simulation/styles.module.css';
 import CheckReport, { LineLink } from './CheckReport';
 import styles from './lab.module.css';
 import { learnerPathOf } from './runtime/library';
+import TimelineChart from './TimelineChart';
 import TypeReport from './types/TypeReport';
 import { type Grading, isInProgress, type TypeCheck } from './use-grading';
 import type { WatchRequest } from './WatchedRun';
@@ -151,18 +152,16 @@ function Layer({ label, checks, onWatch }: LayerProps): ReactNode {
   if (checks.length === 0) return null;
   const state = checks.find((check) => check.failure)?.state ?? (checks.every(hasPassed) ? 'passed' : 'not run');
   return (
-    <details className={styles.layer}>
+    <details className={styles.layer} open={checks.some(({ timeline }) => timeline)}>
       <summary>
         <Mark state={state} /> {label}{' '}
-        <span className={styles.note}>
-          {sumPoints(checks.filter(hasPassed))} of {sumPoints(checks)} points
-        </span>
+        <span className={styles.note}>{formatLayerScore(sumPoints(checks.filter(hasPassed)), sumPoints(checks))}</span>
       </summary>
       <ul>
         {checks.map((check) => (
           <li key={check.id} data-check={check.id} data-state={check.state}>
             <Mark state={check.state} />
-            <span>
+            <div>
               <span className={styles.note}>
                 {check.id}, gap {check.gap}:
               </span>{' '}
@@ -172,7 +171,13 @@ function Layer({ label, checks, onWatch }: LayerProps): ReactNode {
                   Watch {check.id}
                 </button>
               )}
-            </span>
+              {check.timeline && (
+                <details>
+                  <summary>Timeline of {check.id}</summary>
+                  <TimelineChart timeline={check.timeline} />
+                </details>
+              )}
+            </div>
           </li>
         ))}
       </ul>

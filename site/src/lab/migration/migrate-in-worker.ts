@@ -1,4 +1,5 @@
 /** Updates a file of an earlier release to the current names, as `npm run lab` does in a checkout. */
+import { labModuleOf } from '../../../../labs/runner/manifest';
 import type { LabData } from '../../../plugins/lab-editor';
 import type { MigrationRequest } from './protocol';
 
@@ -11,7 +12,7 @@ export function migrateInWorker(
   text: string,
   origin: MigrationRequest['origin'],
 ): Promise<string | null> {
-  const lab = { module: `${folder}/${manifest.file.replace(/\.ts$/, '')}`, starter, reference };
+  const lab = { module: labModuleOf(folder, manifest), starter, reference };
   return new Promise<string | null>((resolve) => {
     const worker = new Worker(new URL('./worker.ts', import.meta.url));
     const finish = (migrated: string | null): void => {

@@ -2,6 +2,7 @@
 import { transform } from 'sucrase';
 import type { CheckHost } from '../../../../labs/runner/checks/host';
 import type { SourceLocation } from '../../../../labs/runner/grading/result';
+import { labModuleOf } from '../../../../labs/runner/manifest';
 import { moduleOf, sourcePathOf } from '../../../../labs/runner/migration/modules';
 import { ALL_CHECKS, type CheckSelection, type RunEvent } from '../../../../labs/runner/sandbox/protocol';
 import type { WorkerRequest, WorkerResponse } from '../../components/simulation/protocol';
@@ -30,7 +31,7 @@ export class LabRuntime {
     const { library, lab } = submission;
     this.submission = submission;
     this.loader = new ModuleLoader(library);
-    this.referencePath = `chapters/${lab.folder}/${lab.manifest.file.replace(/\.ts$/, '.js')}`;
+    this.referencePath = `chapters/${labModuleOf(lab.folder, lab.manifest)}.js`;
     // Rolldown compiles `import * as x` to a read of this extra export.
     const namespace = lab.manifest.file.replace(/\.ts$/, '_exports').replaceAll('-', '_');
     this.loader.substitute(this.referencePath, () => {

@@ -6,7 +6,7 @@ export type Modules = Readonly<Record<string, string>>;
 
 /** What a worker needs to know about a lab, besides its modules. */
 export interface LabProgram {
-  /** `15-fast-leader-election`, which is also its chapter's folder. */
+  /** `15-fast-leader-election`. */
   readonly folder: string;
   readonly manifest: LabManifest;
   /** The files in each of the manifest's `dataDirectories`. */

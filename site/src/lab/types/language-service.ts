@@ -9,6 +9,7 @@ import {
   type TypeProblem,
   type TypeViolation,
 } from '../../../../labs/runner/grading/type-rules';
+import { labModuleOf } from '../../../../labs/runner/manifest';
 import { openProject, rules } from '../compiler/in-memory';
 import type { SourceFiles } from '../compiler/protocol';
 import type { Description, Hover, LabFiles, Suggestion, TypeQueries } from './protocol';
@@ -22,10 +23,12 @@ export class LabLanguageService implements TypeQueries {
   private text = '';
 
   /** @param registry lets several services share their parsed files */
-  constructor(project: SourceFiles, { folder, file, starter }: LabFiles, registry?: ts.DocumentRegistry) {
+  constructor(project: SourceFiles, { folder, manifest, starter }: LabFiles, registry?: ts.DocumentRegistry) {
+    const { file } = manifest;
+    const module = labModuleOf(folder, manifest);
     // Without the reference, not even a forbidden import can show anything of it.
-    const { [`/chapters/${folder}/${file}`]: reference = '', ...others } = project;
-    const specifier = `#${folder}/${file.replace(/\.ts$/, '.js')}`;
+    const { [`/chapters/${module}.ts`]: reference = '', ...others } = project;
+    const specifier = `#${module}.js`;
     const importers = Object.entries(others)
       .filter(([path, text]) => !path.startsWith('/labs/') && isImporter(text, specifier))
       .map(([path]) => path)

@@ -1,10 +1,10 @@
 /** What the editor asks of the language service. Each question carries the whole text, and positions are offsets in it. */
 import type { TypeProblem, TypeViolation } from '../../../../labs/runner/grading/type-rules';
+import type { LabManifest } from '../../../../labs/runner/manifest';
 
 export interface LabFiles {
   readonly folder: string;
-  /** `election-round.ts`. */
-  readonly file: string;
+  readonly manifest: LabManifest;
   readonly starter: string;
 }
 

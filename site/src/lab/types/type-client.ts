@@ -15,8 +15,8 @@ interface Connection {
 /** For a stalled download, and for types that keep the compiler busy forever. */
 const TIME_LIMIT_SECONDS = 120;
 
-export function useTypeClient({ folder, manifest: { file }, starter }: LabData): TypeClient {
-  const client = useMemo(() => new TypeClient({ folder, file, starter }), [folder, file, starter]);
+export function useTypeClient({ folder, manifest, starter }: LabData): TypeClient {
+  const client = useMemo(() => new TypeClient({ folder, manifest, starter }), [folder, manifest, starter]);
   useEffect(() => () => client.close(new Error('the page was closed')), [client]);
   return client;
 }
