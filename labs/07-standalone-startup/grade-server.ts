@@ -30,7 +30,7 @@ export interface ServerOptions {
 
 /** A server that answers nothing for this long is stuck. */
 const STALL_US = 1_000_000;
-/** How long a run goes on after the last reply, to see what an idle processor does. */
+/** How long a run continues after the last reply, to see what an idle processor does. */
 const IDLE_US = 20_000;
 
 /** Writes are numbered from 1, and each count is also the number of the last write that has come that far. */
