@@ -1,12 +1,8 @@
-/**
- * Runs the same loads against several servers in interleaved order: A B A B A B. All servers stay up, but only one is
- * under load at a time. Background activity on the machine changes slowly, so it affects every server in a round
- * equally.
- */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { cpuSecondsOf, rssBytesOf } from '#tests/processes/process-stat.node.js';
+/** Measures loads, startup and failover on several servers, by the rules in `rounds.node.ts`. */
+import { rssBytesOf } from '#tests/processes/process-stat.node.js';
+import { runLoad } from './load/load-generator.node.js';
 import { formatLoad, type Load, type LoadResult } from './load/load-plan.js';
-import { runLoad } from './load/run-load.node.js';
+import { LoadTally } from './load/load-tally.node.js';
 import {
   DEFAULT_SETTINGS,
   type FailoverResult,
@@ -15,111 +11,102 @@ import {
   type Settings,
   type StartUpResult,
 } from './results.js';
+import { inBalancedOrder, repeatRounds, TURNS, waitUntilIdle, warmUp } from './rounds.node.js';
 import { type BenchServer, startServer } from './servers/bench-server.node.js';
 import { type Competitor, isCanned, nameOf } from './servers/competitors.node.js';
 import { startEnsemble } from './servers/ensemble.node.js';
 import { measureFailover } from './servers/failover.node.js';
 import { createTlsSetup, type TlsSetup } from './servers/tls.node.js';
-import { isStandalone, type Role, rolesOf, type Topology } from './servers/topology.js';
+import { isStandalone, type Role, type Topology } from './servers/topology.js';
 
-/** The initial warm-up of a newly started server, at a load high enough to exercise all of its hot paths. */
-const FIRST_WARM_UP_LOAD: Load = { sessions: 10, outstanding: 16 };
-
-/** A server is idle when it uses less than this fraction of a core over one polling interval. */
-const IDLE_CORES = 0.05;
-const IDLE_POLL_INTERVAL_MS = 200;
-const IDLE_TIMEOUT_MS = 5_000;
+/** A JIT compiler counts calls, so a light load alone would leave the code of a workload cold. */
+const HEAVY_LOAD: Load = { sessions: 10, outstanding: 16 };
+/** The longest warm-up of a JVM, as a multiple of `firstWarmUpSeconds`. */
+export const JVM_WARM_UP_FACTOR = 60;
 
 export type Progress = (text: string) => void;
 
-/** A workload and the topology to run it on. */
-export interface WorkloadSetup {
+/** One row of the results. */
+export interface LoadCase {
   readonly workload: string;
-  readonly topology: Topology;
+  readonly load: Load;
+  /** Connects all sessions to one member with this role. By default they are spread over all members. */
+  readonly role?: Role | undefined;
 }
 
 /**
- * Measures one workload at several loads. Starts the servers with empty data directories and stops them afterward.
- * @param name the prefix of each result's name; the load is appended
- * @param onResult called after the last round of each load
+ * Starts a server of each kind with an empty data directory, measures all cases on them, and stops them. The cases share
+ * the servers because warming up a JVM takes much longer than measuring it.
+ * @returns for each case, one result per kind
  * @throws {Error} (as a rejection) if a server does not reply, or replies with an error
  */
-export async function interleaveLoads(
-  name: string,
-  { workload, topology }: WorkloadSetup,
-  loads: readonly Load[],
+export async function measureLoadRound(
+  round: number,
+  cases: readonly LoadCase[],
+  topology: Topology,
   kinds: readonly Competitor[],
   settings: Settings,
   progress: Progress,
-  onResult: (result: MeasurementSeries<LoadResult>) => void,
-): Promise<void> {
-  const { firstWarmUpSeconds = DEFAULT_SETTINGS.firstWarmUpSeconds } = settings;
+): Promise<LoadResult[][]> {
+  const { firstWarmUpSeconds = DEFAULT_SETTINGS.firstWarmUpSeconds, warmUpSeconds, measuredSeconds } = settings;
   const tls = settings.isTls ? createTlsSetup() : undefined;
-  const servers: BenchServer[] = [];
-  for (const kind of kinds) {
-    progress(`${name}: starting and warming up ${nameOf(kind)}`);
+  const servers = await inBalancedOrder(round, kinds, async (kind) => {
+    progress(`starting and warming up ${nameOf(kind)}`);
     const server = await startServers(kind, topology, tls);
-    servers.push(server);
-    // All of it counts as measured, because a short measured interval fails if the cold server pauses during it.
-    await loadServer(server, workload, FIRST_WARM_UP_LOAD, 0, firstWarmUpSeconds * 1000);
-  }
-  const roles = settings.isPerRole ? rolesOf(topology) : [undefined];
-  for (const { load, role } of loads.flatMap((load) => roles.map((role) => ({ load, role })))) {
-    const title = `${name} ${formatLoad(load)}${role ? ` ${role}` : ''}`;
-    const rounds: LoadResult[][] = [];
-    for (let round = 1; round <= settings.rounds; round++) {
-      const results: LoadResult[] = [];
-      for (const server of servers) {
-        progress(`${title}: round ${round} of ${settings.rounds}, ${server.kind}`);
-        await waitUntilIdle(servers.flatMap(pidsOf));
-        const { warmUpSeconds, measuredSeconds, rate } = settings;
-        const paced = { ...load, rate };
-        results.push(await loadServer(server, workload, paced, warmUpSeconds * 1000, measuredSeconds * 1000, role));
-      }
-      rounds.push(results);
-    }
-    onResult({ name: title, rounds });
+    const run = (each: LoadCase): Promise<unknown> => loadServer(server, each, 0, firstWarmUpSeconds * 1000);
+    const limitMs = kind === 'apache' ? JVM_WARM_UP_FACTOR * firstWarmUpSeconds * 1000 : 0;
+    await warmUp(pidsOf(server), warmUpCases(cases), run, limitMs);
+    return server;
+  });
+  const [warmUpMs, measuredMs] = [(warmUpSeconds * 1000) / TURNS, (measuredSeconds * 1000) / TURNS];
+  const results: LoadResult[][] = [];
+  for (const each of cases) {
+    progress([each.workload, formatLoad(each.load), each.role].join(' ').trim());
+    const targets = servers.map((server) => ({ server, tally: new LoadTally(pidsOf(server)) }));
+    const takeTurn = async ({ server, tally }: (typeof targets)[number]): Promise<void> => {
+      await waitUntilIdle(servers.flatMap(pidsOf));
+      await loadServer(server, each, warmUpMs, measuredMs, tally);
+    };
+    await repeatRounds(TURNS, targets, takeTurn, round);
+    results.push(targets.map(({ tally }) => tally.toResult()));
   }
   for (const server of servers) await server.stop();
+  return results;
 }
 
-/** Measures startup time: starts and stops each server `settings.startUpRounds` times, interleaved. */
+/** Each workload at a heavy load, and then at its own loads, which take other paths through a server. */
+export function warmUpCases(cases: readonly LoadCase[]): LoadCase[] {
+  const all = [...cases.map(({ workload }) => ({ workload, load: HEAVY_LOAD })), ...cases];
+  return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
+}
+
+/** Measures startup time: starts and stops each server `settings.startUpRounds` times. */
 export async function interleaveStartUps(
   kinds: readonly Competitor[],
-  settings: Settings,
+  { startUpRounds }: Settings,
   progress: Progress,
 ): Promise<MeasurementSeries<StartUpResult>> {
-  const rounds: StartUpResult[][] = [];
-  for (let round = 1; round <= settings.startUpRounds; round++) {
-    progress(`startup: round ${round} of ${settings.startUpRounds}`);
-    const results: StartUpResult[] = [];
-    for (const kind of kinds) {
-      const server = await startServer(kind);
-      results.push({ startUpMs: server.startUpMs, rssBytes: rssBytesOf(pidsOf(server)) });
-      await server.stop();
-    }
-    rounds.push(results);
-  }
+  const rounds = await repeatRounds(startUpRounds, kinds, async (kind, round) => {
+    progress(`startup: round ${round} of ${startUpRounds}, ${nameOf(kind)}`);
+    const server = await startServer(kind);
+    const rssBytes = rssBytesOf(pidsOf(server));
+    await server.stop();
+    return { startUpMs: server.startUpMs, rssBytes };
+  });
   return { name: 'startup', rounds };
 }
 
-/** Measures failover time: starts an ensemble of each kind and injects a fault into its leader, interleaved. */
+/** Measures failover time: starts an ensemble of each kind and injects a fault into its leader. */
 export async function interleaveFailovers(
   kinds: readonly Competitor[],
-  settings: Settings,
+  { startUpRounds, members, failover }: Settings,
   progress: Progress,
 ): Promise<MeasurementSeries<FailoverResult>> {
-  const rounds: FailoverResult[][] = [];
-  for (let round = 1; round <= settings.startUpRounds; round++) {
-    const results: FailoverResult[] = [];
-    for (const kind of kinds) {
-      if (isCanned(kind)) throw new Error(`the ${kind} server cannot run as an ensemble`);
-      progress(`failover: round ${round} of ${settings.startUpRounds}, ${nameOf(kind)}`);
-      const voters = Math.max(settings.members, MIN_FAILOVER_MEMBERS);
-      results.push(await measureFailover(kind, voters, settings.failover?.fault ?? 'crash'));
-    }
-    rounds.push(results);
-  }
+  const rounds = await repeatRounds(startUpRounds, kinds, (kind, round) => {
+    if (isCanned(kind)) throw new Error(`the ${kind} server cannot run as an ensemble`);
+    progress(`failover: round ${round} of ${startUpRounds}, ${nameOf(kind)}`);
+    return measureFailover(kind, Math.max(members, MIN_FAILOVER_MEMBERS), failover?.fault ?? 'crash');
+  });
   return { name: 'failover', rounds };
 }
 
@@ -131,42 +118,16 @@ function startServers(kind: Competitor, topology: Topology, tls?: TlsSetup): Pro
   return startEnsemble(kind, topology, tls);
 }
 
-/** @param role connects all sessions to one member with this role. By default they are spread over all members. */
 export async function loadServer(
   server: BenchServer,
-  workload: string,
-  load: Load,
+  { workload, load, role }: LoadCase,
   warmUpMs: number,
   measuredMs: number,
-  role?: Role,
+  tally: LoadTally = new LoadTally(pidsOf(server)),
 ): Promise<LoadResult> {
-  const label = `${workload} ${formatLoad(load)} on ${server.kind}`;
-  const plan = {
-    ...load,
-    workload,
-    ports: role && server.portOf ? [await server.portOf(role)] : server.members.map(({ port }) => port),
-    caCert: server.caCert,
-    serverPids: pidsOf(server),
-    warmUpMs,
-    measuredMs,
-  };
-  const result = await runLoad(plan).catch((error: Error) => {
-    throw new Error(`${label}: ${error.message}\n${server.lastOutput()}`);
+  const ports = role && server.portOf ? [await server.portOf(role)] : server.members.map(({ port }) => port);
+  const plan = { ...load, workload, ports, caCert: server.caCert, warmUpMs, measuredMs };
+  return runLoad(plan, tally).catch((error: Error) => {
+    throw new Error(`${workload} ${formatLoad(load)} on ${server.kind}: ${error.message}\n${server.lastOutput()}`);
   });
-  const errors = Object.entries(result.errors).map(([name, count]) => `${count} × ${name}`);
-  if (errors.length > 0)
-    throw new Error(`${label}: the server returned errors: ${errors.join(', ')}\n${server.lastOutput()}`);
-  return result;
-}
-
-/** Waits for leftover work, such as a snapshot or garbage collection, so that it does not slow down the next run. */
-export async function waitUntilIdle(pids: readonly number[]): Promise<void> {
-  const endMs = performance.now() + IDLE_TIMEOUT_MS;
-  const totalCpuSeconds = (): number => cpuSecondsOf(pids) ?? 0;
-  for (let before = totalCpuSeconds(); performance.now() < endMs; ) {
-    await sleep(IDLE_POLL_INTERVAL_MS);
-    const now = totalCpuSeconds();
-    if ((now - before) / (IDLE_POLL_INTERVAL_MS / 1000) < IDLE_CORES) return;
-    before = now;
-  }
 }

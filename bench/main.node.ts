@@ -1,14 +1,14 @@
 import { relative } from 'node:path';
 import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import { formatTable } from '#runtime/table.js';
-import { type Benchmark, type BenchPlan, benchmarks, type PartialResults } from './command/benchmarks.node.js';
+import { type BenchPlan, benchmarks, loadBenchmark, type PartialResults } from './command/benchmarks.node.js';
 import {
   createCommand,
   findUsageError,
   needsEnsemble,
   type Options,
   pageOverrides,
-  selectedLoads,
+  selectedCases,
   selectedNames,
 } from './command/options.node.js';
 import { runPage } from './page/command.node.js';
@@ -23,6 +23,7 @@ import { type Competitor, isOurBuildStale, nameOf, onOtherNode } from './servers
 import { ENSEMBLE_TIMING } from './servers/ensemble.node.js';
 import { buildRevision, hasReplication, resolveRevision } from './servers/revision.node.js';
 import type { Topology } from './servers/topology.js';
+import { workloads } from './workloads.js';
 
 const command = createCommand()
   .exitOverride((error) => process.exit(error.exitCode === 0 ? 0 : 2))
@@ -40,7 +41,7 @@ async function run(args: string[], options: Options): Promise<void> {
     return;
   }
   if (options.list) {
-    const rows = [...benchmarks].map(([name, { summary }]) => [name, summary]);
+    const rows = [...workloads, ...benchmarks].map(([name, { summary }]) => [name, summary]);
     console.log(formatTable([['page', 'the fixed plan behind the published figures'], ...rows]).join('\n'));
     return;
   }
@@ -50,7 +51,16 @@ async function run(args: string[], options: Options): Promise<void> {
   const servers = await prepareServers(names, options);
   const { members: topologies, nodes, waiters, watchers } = options;
   const settings = settingsOf(options);
-  const plan = { servers, settings, loads: selectedLoads(options), topologies, nodes, waiters, watchers, progress };
+  const plan = {
+    servers,
+    settings,
+    cases: selectedCases(names, options),
+    topologies,
+    nodes,
+    waiters,
+    watchers,
+    progress,
+  };
   process.exitCode = await measure(names, plan, options);
   process.exit();
 }
@@ -105,7 +115,10 @@ function settingsOf(options: Options): Settings {
 
 /** @returns the exit code */
 async function measure(names: readonly string[], plan: BenchPlan, options: Options): Promise<number> {
-  const selected = names.map((name) => benchmarks.get(name) as Benchmark);
+  const selected = [
+    ...(plan.cases.length > 0 ? [loadBenchmark] : []),
+    ...names.flatMap((name) => benchmarks.get(name) ?? []),
+  ];
   const results = emptyResults(names, plan);
   const seconds = selected.reduce((sum, benchmark) => sum + benchmark.estimateSeconds(plan), 0);
   progress(`estimated time: ${Math.ceil(seconds / 60)} min`);
@@ -148,7 +161,7 @@ function emptyResults(names: readonly string[], { servers, settings }: BenchPlan
 
 function save(results: BenchResults, names: readonly string[], { fault, rate }: Options): void {
   const others = results.servers.slice(1).map((server) => `vs-${server}`);
-  const name = [...names, fault, rate && `at-${rate}`, ...others].filter(Boolean).join('-');
+  const name = [...names, fault, rate && `at-${rate}`, ...others].filter(Boolean).join('-').replaceAll(':', '-');
   const path = saveResults(repositoryRoot, results, name);
   progress(`saved to ${relative(repositoryRoot, path)}`);
 }

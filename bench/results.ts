@@ -23,7 +23,7 @@ export interface BenchResults {
   readonly machine: Machine;
   readonly settings: Settings;
   /**
-   * Server kinds and names of variants, in the order in which a round runs them. The first is compared with the rest.
+   * Server kinds and names of variants, in the order of a round's results. The first is compared with the rest.
    * The ceiling server is last, and the rounds of a benchmark that it does not apply to end before it.
    */
   readonly servers: readonly string[];
@@ -78,7 +78,7 @@ export interface Settings {
   readonly rounds: number;
   /** The rounds of the benchmarks that time a single event: startup, failover and fan-out. */
   readonly startUpRounds: number;
-  /** The warm-up of a newly started server. Absent in older results. */
+  /** The warm-up of a newly started server at each load. Absent in older results. */
   readonly firstWarmUpSeconds?: number;
   readonly warmUpSeconds: number;
   readonly measuredSeconds: number;
@@ -96,11 +96,11 @@ export interface FailoverSettings {
 export const DEFAULT_NODES = 1_000_000;
 
 export const DEFAULT_SETTINGS = {
-  rounds: 3,
+  rounds: 5,
   startUpRounds: 7,
-  firstWarmUpSeconds: 5,
-  warmUpSeconds: 1,
-  measuredSeconds: 3,
+  firstWarmUpSeconds: 1,
+  warmUpSeconds: 0.4,
+  measuredSeconds: 2,
 } as const;
 
 /** The smallest ensemble that tolerates the loss of a member. */

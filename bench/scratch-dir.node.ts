@@ -2,7 +2,8 @@
  * Temporary data directories for benchmark servers, removed however the benchmark exits. `spawnManaged` kills the
  * server processes first.
  *
- * They all live in one directory under the repository's `.scratch/`, so every server writes to the same disk.
+ * They all live in one directory under the repository's `.scratch/`, so every server writes to the same disk. The system's
+ * temporary directory is often in memory, where an fsync costs nothing.
  */
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { join } from 'node:path';

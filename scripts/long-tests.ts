@@ -82,5 +82,6 @@ export const testsOfChecks: readonly string[] = [
   'simulator/recipes/recipe-defects.test.ts',
   'tests/{differential,harness}/*.test.ts',
   'labs/runner/verify/*.node.test.ts',
+  'labs/runner/bench/noise.node.test.ts',
   'scripts/lint-rules.test.ts',
 ];

@@ -10,6 +10,7 @@ import { peers, systemPython } from '#tests/peers/peers.node.js';
 import type { Progress } from '../interleave.node.js';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import type { ClientResult, MeasurementSeries, Settings } from '../results.js';
+import { repeatRounds } from '../rounds.node.js';
 import { startServer } from '../servers/bench-server.node.js';
 import { type ClientMetrics, type ClientWorkload, clientOperations } from './client-workload.js';
 
@@ -47,13 +48,10 @@ export async function measureClients(
   const measured: MeasurementSeries<ClientResult>[] = [];
   for (const work of [...loads, { operation: 'watches', outstanding: 100, warmUpSeconds, seconds } as const]) {
     const name = `${work.operation} ${work.outstanding}`;
-    const roundResults: ClientResult[][] = [];
-    for (let round = 0; round < rounds; round++) {
-      const results: ClientResult[] = [];
-      for (const client of clients) results.push({ client, ...(await runDriver(client, port, work)) });
-      roundResults.push(results);
-      progress(`${name}, round ${round + 1} of ${rounds}`);
-    }
+    const roundResults = await repeatRounds(rounds, clients, async (client, round) => {
+      progress(`${name}: round ${round} of ${rounds}, ${client}`);
+      return { client, ...(await runDriver(client, port, work)) };
+    });
     measured.push({ name, rounds: roundResults });
   }
   await server.stop();

@@ -1,25 +1,33 @@
 /** The table of benchmarks: what each one measures, about how long it takes, and how to run it. */
 import { installedClients, measureClients } from '../clients/measure.node.js';
 import { measureFanOut } from '../fanout/measure.node.js';
-import { interleaveFailovers, interleaveLoads, interleaveStartUps, type Progress } from '../interleave.node.js';
-import type { Load } from '../load/load-plan.js';
+import {
+  interleaveFailovers,
+  interleaveStartUps,
+  JVM_WARM_UP_FACTOR,
+  type LoadCase,
+  measureLoadRound,
+  type Progress,
+  warmUpCases,
+} from '../interleave.node.js';
+import { formatLoad, type LoadResult } from '../load/load-plan.js';
 import { assertCanOpen } from '../load/open-files.node.js';
 import { lockClients, measureLock } from '../lock/measure.node.js';
 import { measureMemory } from '../memory/measure.node.js';
 import { microBenchmarks, runMicro } from '../micro/run-micro.node.js';
+import { column } from '../report/table.js';
 import { measureRestarts } from '../restart/measure.node.js';
 import { type BenchResults, DEFAULT_NODES, type Settings } from '../results.js';
 import type { Competitor } from '../servers/competitors.node.js';
 import { formatTopology, isStandalone, rolesOf, type Topology } from '../servers/topology.js';
 import { measureStorage } from '../storage/measure.node.js';
 import { measureSuccessors } from '../successors/measure.node.js';
-import { type Workload, workloads } from '../workloads.js';
 
 /** What the command line asks for. */
 export interface BenchPlan {
   readonly servers: readonly Competitor[];
   readonly settings: Settings;
-  readonly loads: readonly Load[];
+  readonly cases: readonly LoadCase[];
   readonly topologies: readonly Topology[];
   readonly nodes: number;
   readonly waiters: number;
@@ -37,15 +45,14 @@ export interface Benchmark {
   run(plan: BenchPlan, results: PartialResults): Promise<void>;
 }
 
-/** Time per run for starting the generator, waiting for idle and cleaning up. */
-const RUN_OVERHEAD_SECONDS = 2;
-const WORKLOAD_OVERHEAD_SECONDS = 3;
+/** Time per load and round for connecting, waiting for idle and cleaning up. */
+const RUN_OVERHEAD_SECONDS = 0.5;
 const RUNS_PER_CLIENT = 7;
 
 const fanOut: Benchmark = {
   summary: 'time from one write until the last watching session is notified',
   estimateSeconds: ({ servers, settings, watchers }) =>
-    servers.length * watchers.reduce((sum, sessions) => sum + 8 + (settings.startUpRounds * sessions) / 6000, 0),
+    servers.length * settings.startUpRounds * watchers.reduce((sum, sessions) => sum + 3 + sessions / 2000, 0),
   async run({ watchers, servers, settings, progress }, results) {
     assertCanOpen(Math.max(...watchers));
     for (const sessions of watchers) {
@@ -122,8 +129,8 @@ const others: Readonly<Record<string, Benchmark>> = {
   },
 };
 
+/** All but the workloads, which run together as `loadBenchmark`. */
 export const benchmarks: ReadonlyMap<string, Benchmark> = new Map([
-  ...[...workloads.values()].map((workload) => [workload.name, loadBenchmark(workload)] as const),
   ['fanout', fanOut],
   ...Object.entries(others).map(([name, benchmark]) => [name, onRealServers(benchmark)] as const),
 ]);
@@ -141,26 +148,40 @@ function onRealServers({ summary, estimateSeconds, run }: Benchmark): Benchmark 
   };
 }
 
-function loadBenchmark({ name, summary }: Workload): Benchmark {
-  return {
-    summary,
-    estimateSeconds({ servers, settings, loads, topologies }) {
-      const roles = topologies.reduce((sum, topology) => sum + (settings.isPerRole ? rolesOf(topology).length : 1), 0);
-      const loadSeconds = roles * loads.length * secondsPerLoad(settings);
-      const startSeconds = WORKLOAD_OVERHEAD_SECONDS + (settings.firstWarmUpSeconds ?? 0);
-      return servers.length * (topologies.length * startSeconds + loadSeconds);
-    },
-    async run(plan, results) {
-      const { settings, loads, topologies, progress } = plan;
-      for (const topology of topologies) {
-        const { servers } = isStandalone(topology) && !settings.isTls ? plan : withoutCeiling(plan);
-        const title = topologies.length === 1 ? name : `${name} ${formatTopology(topology)}`;
-        await interleaveLoads(title, { workload: name, topology }, loads, servers, settings, progress, (load) => {
-          results.loads = [...results.loads, load];
-        });
+export const loadBenchmark: Omit<Benchmark, 'summary'> = {
+  estimateSeconds(plan) {
+    const { servers, settings, topologies } = plan;
+    const cases = topologies.flatMap((topology) => casesOn(topology, plan));
+    const jvmWarmUps = servers.includes('apache') ? (topologies.length * JVM_WARM_UP_FACTOR) / 2 : 0;
+    const warmUps = servers.length * warmUpCases(cases).length + jvmWarmUps;
+    const warmUpSeconds = settings.rounds * warmUps * (settings.firstWarmUpSeconds ?? 0);
+    return warmUpSeconds + servers.length * cases.length * secondsPerLoad(settings);
+  },
+  async run(plan, results) {
+    const { settings, topologies } = plan;
+    for (const topology of topologies) {
+      const { servers } = isStandalone(topology) && !settings.isTls ? plan : withoutCeiling(plan);
+      const size = topologies.length > 1 && formatTopology(topology);
+      const cases = casesOn(topology, plan);
+      const earlier = results.loads;
+      const rounds: LoadResult[][][] = [];
+      for (let round = 1; round <= settings.rounds; round++) {
+        const progress: Progress = (text) => plan.progress(`round ${round} of ${settings.rounds}: ${text}`);
+        rounds.push(await measureLoadRound(round, cases, topology, servers, settings, progress));
+        const series = cases.map(({ workload, load, role }, i) => ({
+          name: [workload, size, formatLoad(load), role].filter(Boolean).join(' '),
+          rounds: column(rounds, i),
+        }));
+        results.loads = [...earlier, ...series];
       }
-    },
-  };
+    }
+  },
+};
+
+function casesOn(topology: Topology, { cases, settings }: BenchPlan): LoadCase[] {
+  return cases.flatMap((each) =>
+    settings.isPerRole && each.role === undefined ? rolesOf(topology).map((role) => ({ ...each, role })) : [each],
+  );
 }
 
 function secondsPerLoad({ rounds, warmUpSeconds, measuredSeconds }: Settings): number {

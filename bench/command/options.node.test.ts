@@ -1,6 +1,13 @@
 import { expect, test } from 'vitest';
 import { planSteps } from '../page/plan.js';
-import { createCommand, findUsageError, type Options, pageOverrides, selectedNames } from './options.node.js';
+import {
+  createCommand,
+  findUsageError,
+  type Options,
+  pageOverrides,
+  selectedCases,
+  selectedNames,
+} from './options.node.js';
 
 /** @returns the usage error, or null */
 function check(commandLine: string): string | null {
@@ -24,10 +31,15 @@ test.each([
   'restart --nodes 1000',
   'set fanout --only ceiling --watchers 5,50',
   'restart --vs ceiling',
+  'get:10:16 set:1:1:follower --members 3',
+  'get:10:1000 --rate 1000',
 ])('accepts %s', (commandLine) => expect(check(commandLine)).toBeNull());
 
 test.each([
   ['nonsense', 'unknown benchmark'],
+  ['restart:1:1', 'unknown benchmark'],
+  ['set:1', 'expected sessions:outstanding'],
+  ['set:1:1:leader', 'no member is a leader'],
   ['get --vs apache,', 'Expected apache, ceiling or git revisions'],
   ['get --only apache --node node', 'cannot be used with'],
   ['get --fault one-way', 'applies only to failover'],
@@ -44,13 +56,21 @@ test.each([
   ['get --rate 5', 'use fewer sessions'],
 ])('rejects %s', (commandLine, message) => expect(check(commandLine)).toContain(message));
 
+test('a workload that names its own load ignores --load', () => {
+  const options = createCommand().parse(['--load', '2:3'], { from: 'user' }).opts<Options>();
+  expect(selectedCases(['get', 'startup', 'set:1:4:leader'], options)).toEqual([
+    { workload: 'get', load: { sessions: 2, outstanding: 3 } },
+    { workload: 'set', load: { sessions: 1, outstanding: 4 }, role: 'leader' },
+  ]);
+});
+
 test.each(planSteps())('accepts the step %s', (step) => expect(check(step.replace(' -- ', ' '))).toBeNull());
 
 test('only the options on the command line scale the plan of page', () => {
   const command = createCommand().parse('page --save --rounds 2 --warm-up 0 --nodes 5000'.split(' '), { from: 'user' });
   const steps = planSteps(pageOverrides(command));
   expect(steps).toContain('restart -- --vs apache --nodes 5000 --rounds 2');
-  expect(steps.find((step) => step.startsWith('churn'))).toMatch(
-    /--rounds 2 --seconds 1.5 --warm-up 0 --first-warm-up 1$/,
+  expect(steps.find((step) => step.startsWith('set:'))).toMatch(
+    /--rounds 2 --seconds 1 --warm-up 0 --first-warm-up 1$/,
   );
 });

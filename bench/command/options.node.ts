@@ -1,6 +1,7 @@
 /** The command line of `npm run bench`: its options, their help text, and the combinations that are usage errors. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { numberBetween } from '#runtime/node/option-parsers.node.js';
+import type { LoadCase } from '../interleave.node.js';
 import { type Load, parseLoad } from '../load/load-plan.js';
 import { MIN_FIRST_WARM_UP_SECONDS, type Overrides, SCALING_FLAGS } from '../page/plan.js';
 import {
@@ -11,7 +12,7 @@ import {
   type ServerKind,
   serverKinds,
 } from '../results.js';
-import { isStandalone, parseTopologies, rolesOf, type Topology } from '../servers/topology.js';
+import { isStandalone, parseTopologies, type Role, rolesOf, type Topology } from '../servers/topology.js';
 import { workloads } from '../workloads.js';
 import { benchmarks } from './benchmarks.node.js';
 
@@ -49,6 +50,7 @@ const EXAMPLES = `
 Examples:
   npm run bench page -- --save
   npm run bench get set -- --vs apache,HEAD~10 --load 10:16
+  npm run bench get:10:16 set:1:1:follower -- --vs apache --members 3
   npm run bench get set -- --vs apache --node /opt/node/bin/node
   npm run bench get set -- --vs apache --rate 10000
   npm run bench set fanout -- --vs apache,ceiling
@@ -60,7 +62,7 @@ export function createCommand(): Command {
     .description('Benchmarks servers under load. bench/README.md describes the method.')
     .argument(
       '[name...]',
-      `benchmarks to run; see --list (default: ${DEFAULT_NAMES.join(' ')}; with --rate: ${DEFAULT_RATE_NAMES.join(' ')})`,
+      `benchmarks to run; see --list. A workload can name its load and a role, as in set:1:1:leader (default: ${DEFAULT_NAMES.join(' ')}; with --rate: ${DEFAULT_RATE_NAMES.join(' ')})`,
     )
     .addHelpText('after', EXAMPLES);
   addServerOptions(command);
@@ -77,18 +79,35 @@ export function selectedNames(names: readonly string[], { rate }: Options): stri
   return [...new Set(names.length > 0 ? names : rate === undefined ? DEFAULT_NAMES : DEFAULT_RATE_NAMES)];
 }
 
-export function selectedLoads({ load, rate }: Options): readonly Load[] {
-  return load ?? parseLoads(rate === undefined ? DEFAULT_LOADS : DEFAULT_RATE_LOAD);
+/** @throws {RangeError} if a workload names an invalid load */
+export function selectedCases(names: readonly string[], { load, rate }: Options): LoadCase[] {
+  const common = load ?? parseLoads(rate === undefined ? DEFAULT_LOADS : DEFAULT_RATE_LOAD);
+  return names.filter(isWorkload).flatMap((name) => {
+    const [, workload = '', ownLoad, role] = /^([^:]+)(?::(.*?)(?::([a-z]+))?)?$/.exec(name) ?? [];
+    const loads = ownLoad === undefined ? common : [parseLoad(ownLoad)];
+    return loads.map((each) => ({ workload, load: { ...each, rate }, role: role as Role | undefined }));
+  });
 }
 
+const workloadOf = (name: string): string => name.replace(/:.*/, '');
+const isWorkload = (name: string): boolean => workloads.has(workloadOf(name));
+
 export function needsEnsemble(names: readonly string[], { members }: Options): boolean {
-  return names.includes('failover') || (names.some((name) => workloads.has(name)) && !members.every(isStandalone));
+  return names.includes('failover') || (names.some(isWorkload) && !members.every(isStandalone));
 }
 
 /** Returns a message that says what is wrong and how to fix it, or null if the benchmarks can run. */
 export function findUsageError(names: readonly string[], options: Options): string | null {
-  const unknown = names.find((name) => !benchmarks.has(name));
+  const unknown = names.find((name) => !benchmarks.has(name) && !isWorkload(name));
   if (unknown !== undefined) return `unknown benchmark "${unknown}"; use --list to see the available ones`;
+  let cases: LoadCase[];
+  try {
+    cases = selectedCases(names, options);
+  } catch (error) {
+    return (error as Error).message;
+  }
+  const misplaced = cases.find(({ role }) => role && options.members.some((each) => !rolesOf(each).includes(role)));
+  if (misplaced) return `no member is a ${misplaced.role}: --members 3+1 has a leader, a follower and an observer`;
   if (options.resume) return '--resume applies only to page: npm run bench page -- --resume';
   if (options.perRole && options.members.some((topology) => rolesOf(topology).length === 0)) {
     return '--per-role needs an ensemble, because a standalone server has no roles: use --members 3 or 3+1';
@@ -100,17 +119,17 @@ export function findUsageError(names: readonly string[], options: Options): stri
     return 'the echo server stores nothing, so run restart without --only echo';
   }
   const needsRealServer =
-    options.tls || needsEnsemble(names, options) || names.some((name) => !workloads.has(name) && name !== 'fanout');
+    options.tls || needsEnsemble(names, options) || names.some((name) => !isWorkload(name) && name !== 'fanout');
   if (options.only === 'ceiling' && needsRealServer) {
     return 'the ceiling server runs only the workloads and fanout, standalone and without TLS';
   }
   const { rate } = options;
   if (rate === undefined) return null;
   const pacedNames = [...workloads.values()].filter(({ seed, isChurn }) => !seed && !isChurn).map(({ name }) => name);
-  const unpaced = names.find((name) => !pacedNames.includes(name));
+  const unpaced = names.find((name) => !pacedNames.includes(workloadOf(name)));
   if (unpaced !== undefined) return `--rate does not apply to ${unpaced}; it applies to:\n${pacedNames.join(' ')}`;
   // The generator sends no pings, so a session with too few requests would expire.
-  if (selectedLoads(options).some(({ sessions }) => sessions > rate)) {
+  if (cases.some(({ load }) => load.sessions > rate)) {
     return `--rate ${rate} is less than one request per second and session;\nraise it, or use fewer sessions: --load 1:1000`;
   }
   return null;
@@ -194,19 +213,14 @@ function addLoadOptions(command: Command): void {
     )
     .option(
       '--rounds <number>',
-      `number of rounds (default: ${rounds}, or ${startUpRounds} for startup, failover and fanout)`,
+      `number of rounds, each with new processes (default: ${rounds}, or ${startUpRounds} for startup, failover and fanout)`,
       numberBetween(1, 1000, { isInteger: true }),
     )
-    .option('--seconds <number>', 'measured duration of each run', numberBetween(0.1, 3600), measuredSeconds)
-    .option(
-      '--warm-up <seconds>',
-      'unmeasured warm-up before each run, at the same load',
-      numberBetween(0, 3600),
-      warmUpSeconds,
-    )
+    .option('--seconds <number>', 'measured time of each load in a round', numberBetween(0.1, 3600), measuredSeconds)
+    .option('--warm-up <seconds>', 'unmeasured time of each load in a round', numberBetween(0, 3600), warmUpSeconds)
     .option(
       '--first-warm-up <seconds>',
-      'unmeasured warm-up of each newly started server in a workload',
+      'warm-up of a new server at each load; a JVM repeats it while it is still compiling',
       numberBetween(MIN_FIRST_WARM_UP_SECONDS, 3600),
       DEFAULT_SETTINGS.firstWarmUpSeconds,
     );

@@ -2,21 +2,21 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { median } from '#runtime/median.js';
-import { type Progress, pidsOf, waitUntilIdle } from '../interleave.node.js';
+import { type Progress, pidsOf } from '../interleave.node.js';
+import { column } from '../report/table.js';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import type { FanOutResult, MeasurementSeries, Settings } from '../results.js';
+import { inBalancedOrder, repeatRounds, TURNS, waitUntilIdle } from '../rounds.node.js';
 import { type BenchServer, startServer } from '../servers/bench-server.node.js';
-import { type Competitor, nameOf } from '../servers/competitors.node.js';
+import type { Competitor } from '../servers/competitors.node.js';
 import type { ReceiverMessage } from './receiver.node.js';
 
 const RECEIVER = join(repositoryRoot, 'bench/fanout/receiver.node.ts');
 /** Sessions last an hour without pings, which would disturb the server that is being measured. */
 const CONFIG = { minSessionTimeout: '3600000', maxSessionTimeout: '3600000' };
 /** A JIT compiler counts calls, so the warm-up is a number of notifications. */
-const WARM_UP_NOTIFICATIONS = 100_000;
+const WARM_UP_NOTIFICATIONS = { jvm: 100_000, node: 20_000 };
 const MAX_WARM_UP_WRITES = 100;
-/** A round's result is the median of this many writes. */
-const WRITES_PER_ROUND = 3;
 
 interface WatchedServer {
   readonly server: BenchServer;
@@ -30,29 +30,35 @@ export async function measureFanOut(
   settings: Pick<Settings, 'startUpRounds'>,
   progress: Progress,
 ): Promise<MeasurementSeries<FanOutResult>> {
+  const rounds: FanOutResult[][] = [];
+  for (let round = 1; round <= settings.startUpRounds; round++) {
+    progress(`fanout ${sessions}: round ${round} of ${settings.startUpRounds}`);
+    rounds.push(await measureRound(round, sessions, kinds));
+  }
+  return { name: `${sessions} sessions`, rounds };
+}
+
+/** A server's result is the median of its turns, each of which is one write. */
+async function measureRound(round: number, sessions: number, kinds: readonly Competitor[]): Promise<FanOutResult[]> {
   const watched: WatchedServer[] = [];
   try {
-    for (const kind of kinds) {
-      progress(`fanout ${sessions}: starting and warming up ${nameOf(kind)}`);
+    const targets = await inBalancedOrder(round, kinds, async (kind) => {
       const server = await startServer(kind, { config: CONFIG });
       const receiver = fork(RECEIVER, [`${server.port}`, `${sessions}`], {
         cwd: repositoryRoot,
         execArgv: [...TSX_ARGS],
       });
       watched.push({ server, receiver });
-      await timeWrites({ server, receiver }, Math.min(MAX_WARM_UP_WRITES, Math.ceil(WARM_UP_NOTIFICATIONS / sessions)));
-    }
-    const rounds: FanOutResult[][] = [];
-    for (let round = 1; round <= settings.startUpRounds; round++) {
-      progress(`fanout ${sessions}: round ${round} of ${settings.startUpRounds}`);
-      const results: FanOutResult[] = [];
-      for (const target of watched) {
-        await waitUntilIdle(watched.flatMap(({ server }) => pidsOf(server)));
-        results.push({ sessions, lastNotifiedMs: median(await timeWrites(target, WRITES_PER_ROUND)) });
-      }
-      rounds.push(results);
-    }
-    return { name: `${sessions} sessions`, rounds };
+      const notifications = WARM_UP_NOTIFICATIONS[kind === 'apache' ? 'jvm' : 'node'];
+      await timeWrites({ server, receiver }, Math.min(MAX_WARM_UP_WRITES, Math.ceil(notifications / sessions)));
+      return { server, receiver };
+    });
+    const takeTurn = async (target: WatchedServer): Promise<readonly number[]> => {
+      await waitUntilIdle(watched.flatMap(({ server }) => pidsOf(server)));
+      return timeWrites(target, 1);
+    };
+    const turns = await repeatRounds(TURNS, targets, takeTurn, round);
+    return targets.map((_, i) => ({ sessions, lastNotifiedMs: median(column(turns, i).flat()) }));
   } finally {
     for (const { server, receiver } of watched) {
       await server.stop();

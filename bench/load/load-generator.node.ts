@@ -1,6 +1,5 @@
 /**
- * The load generator, a child process started with `fork`. It receives one `LoadPlan`, runs that load against a server,
- * and replies with one `LoadResult`.
+ * The load generator. It runs in the benchmark's own process, so that it is equally warm for every server.
  *
  *     open sessions → create nodes → warm up → measure → drain replies → undo → close sessions
  *
@@ -10,12 +9,12 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { LatencyHistogram } from '#runtime/latency-histogram.js';
-import { cpuSecondsOf, rssBytesOf } from '#tests/processes/process-stat.node.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { type Workload, workloads } from '../workloads.js';
 import type { Target } from './connection.node.js';
-import type { GeneratorMessage, LoadPlan, LoadResult } from './load-plan.js';
-import { type LoadCounters, type LoadSession, openLoadSession } from './load-session.node.js';
+import type { LoadPlan, LoadResult } from './load-plan.js';
+import { LoadSession } from './load-session.node.js';
+import { LoadTally } from './load-tally.node.js';
 import { startPacer } from './pacer.node.js';
 import { Schedule } from './schedule.js';
 import { SessionChurn } from './session-churn.node.js';
@@ -24,52 +23,56 @@ import { withTimeout } from './timeout.node.js';
 /** Generous, because ten servers on two cores are slow. */
 const OPEN_TIMEOUT_MS = 60_000;
 const PREPARE_TIMEOUT_MS = 60_000;
-const DRAIN_TIMEOUT_MS = 10_000;
+const DRAIN_TIMEOUT_MS = 30_000;
 const UNDO_TIMEOUT_MS = 120_000;
+const REPLY_POLL_INTERVAL_MS = 5;
 
 /** How long an open loop keeps sending overdue requests after its schedule has ended. */
 const BACKLOG_TIMEOUT_MS = 2000;
 
 /** Time to build the request frames of an open loop before the first request is due. */
-const SETUP_MS = 200;
+const SETUP_MS = 100;
 
 /** Undoing is not measured, so it uses a deep pipeline to finish quickly. */
 const UNDO_OUTSTANDING = 64;
 
-process.once('message', (plan: LoadPlan) => {
-  runLoad(plan).then(
-    (result) => sendToParent({ type: 'result', result }),
-    (error: Error) => sendToParent({ type: 'failed', message: error.message }),
-  );
-});
-process.once('disconnect', () => process.exit());
-
-/** @throws {Error} (as a rejection) if the server times out, closes the connection or violates the protocol */
-async function runLoad(plan: LoadPlan): Promise<LoadResult> {
+/**
+ * @param counts may hold earlier runs of the same load, which the result then includes
+ * @throws {Error} (as a rejection) if the server times out, closes the connection, violates the protocol or returns errors
+ */
+export async function runLoad(plan: LoadPlan, counts: LoadTally = new LoadTally()): Promise<LoadResult> {
   const workload = workloads.get(plan.workload);
   if (!workload) throw new Error(`unknown workload "${plan.workload}"`);
-  const counts: LoadCounters = {
-    recording: false,
-    operations: 0,
-    latencies: new LatencyHistogram(),
-    errors: new Map(),
-  };
-  if (workload.isChurn) return { ...(await runChurn(plan, counts)), errors: Object.fromEntries(counts.errors) };
-  const sessions = await withTimeout(OPEN_TIMEOUT_MS, 'sessions to open', openSessions(plan, counts));
-  await withTimeout(PREPARE_TIMEOUT_MS, 'nodes to be created', prepare(workload, sessions));
-  const run = workload.seed ? runFixedCount : plan.rate === undefined ? runClosedLoop : runOpenLoop;
-  const result = await run(plan, workload, sessions, counts);
-  await withTimeout(UNDO_TIMEOUT_MS, 'the load to be undone', undo(workload, sessions));
-  await withTimeout(OPEN_TIMEOUT_MS, 'sessions to close', Promise.all(sessions.map((session) => session.close())));
-  return { ...result, errors: Object.fromEntries(counts.errors) };
+  await (workload.isChurn ? runChurn(plan, counts) : runSessions(plan, workload, counts));
+  const errors = [...counts.errors].map(([name, count]) => `${count} × ${name}`);
+  if (errors.length > 0) throw new Error(`the server returned errors: ${errors.join(', ')}`);
+  return counts.toResult();
 }
 
-type Measurement = Omit<LoadResult, 'errors'>;
+async function runSessions(plan: LoadPlan, workload: Workload, counts: LoadTally): Promise<void> {
+  const sessions = Array.from({ length: plan.sessions }, (_, i) => new LoadSession(targetOf(plan, i), counts));
+  try {
+    await withTimeout(OPEN_TIMEOUT_MS, 'sessions to open', Promise.all(sessions.map(({ opened }) => opened)));
+    await withTimeout(PREPARE_TIMEOUT_MS, 'nodes to be created', prepare(workload, sessions));
+    const run = workload.seed ? runFixedCount : plan.rate === undefined ? runClosedLoop : runOpenLoop;
+    await run(plan, workload, sessions, counts);
+    await withTimeout(UNDO_TIMEOUT_MS, 'the load to be undone', undo(workload, sessions));
+    await withTimeout(OPEN_TIMEOUT_MS, 'sessions to close', Promise.all(sessions.map((session) => session.close())));
+  } finally {
+    for (const session of sessions) session.destroy();
+  }
+}
 
 /** Opens and closes sessions for the planned duration. */
-function runChurn(plan: LoadPlan, counts: LoadCounters): Promise<Measurement> {
+function runChurn(plan: LoadPlan, counts: LoadTally): Promise<void> {
   const clients = Array.from({ length: plan.sessions }, (_, i) => new SessionChurn(targetOf(plan, i), counts));
-  return runForDuration(plan, counts, clients, (client) => client.loop());
+  return runForDuration(
+    plan,
+    counts,
+    clients,
+    (client) => client.loop(),
+    () => true,
+  );
 }
 
 /** Repeats the workload's requests for the planned duration. */
@@ -77,9 +80,17 @@ function runClosedLoop(
   plan: LoadPlan,
   workload: Workload,
   sessions: readonly LoadSession[],
-  counts: LoadCounters,
-): Promise<Measurement> {
-  return runForDuration(plan, counts, sessions, (session, i) => session.loop(workload.requests(i), plan.outstanding));
+  counts: LoadTally,
+): Promise<void> {
+  // The first requests meet an empty queue, so they would understate the latency of a slow server.
+  const isSteady = (): boolean => sessions.every(({ answered }) => answered >= plan.outstanding);
+  return runForDuration(
+    plan,
+    counts,
+    sessions,
+    (session, i) => session.loop(workload.requests(i), plan.outstanding),
+    isSteady,
+  );
 }
 
 /** Sends evenly spaced requests at the planned rate, with the sessions taking turns. */
@@ -87,8 +98,8 @@ async function runOpenLoop(
   plan: LoadPlan,
   workload: Workload,
   sessions: readonly LoadSession[],
-  counts: LoadCounters,
-): Promise<Measurement> {
+  counts: LoadTally,
+): Promise<void> {
   const requests = sessions.map((_, i) => workload.requests(i));
   const gapMs = 1000 / (plan.rate as number);
   const startMs = performance.now() + SETUP_MS;
@@ -99,32 +110,46 @@ async function runOpenLoop(
   );
   const stopPacer = startPacer(sessions);
   const sleepUntil = (timeMs: number): Promise<void> => sleep(Math.max(0, timeMs - performance.now()));
-  const measuring = sleepUntil(measured.fromMs).then(() => measure(plan, counts, () => sleepUntil(measured.untilMs)));
-  const result = await Promise.race([measuring, loops.then(() => measuring)]);
-  // The slowest requests are answered after the measured interval, or never sent. Both kinds must count.
-  await Promise.race([loops, sleep(BACKLOG_TIMEOUT_MS)]);
-  stopPacer();
+  const measuring = sleepUntil(measured.fromMs).then(() => counts.measure(() => sleepUntil(measured.untilMs)));
+  try {
+    await Promise.race([measuring, loops.then(() => measuring)]);
+    // The slowest requests are answered after the measured interval, or never sent. Both kinds must count.
+    await Promise.race([loops, sleep(BACKLOG_TIMEOUT_MS, null, { ref: false })]);
+  } finally {
+    stopPacer();
+  }
   for (const session of sessions) session.stop();
   await withTimeout(DRAIN_TIMEOUT_MS, 'the last replies', loops);
   for (const [i, schedule] of schedules.entries()) {
     schedule.record(counts.latencies, (sessions[i] as LoadSession).sent, schedule.count, performance.now());
   }
-  return { ...result, ...percentilesOf(counts.latencies) };
 }
 
 /** Warms up, measures and then stops loops that would otherwise run forever. */
 async function runForDuration<T extends { stop(): void }>(
   plan: LoadPlan,
-  counts: LoadCounters,
+  counts: LoadTally,
   clients: readonly T[],
   loop: (client: T, index: number) => Promise<void>,
-): Promise<Measurement> {
+  isSteady: () => boolean,
+): Promise<void> {
   const loops = Promise.all(clients.map(loop));
-  const measuring = sleep(plan.warmUpMs).then(() => measure(plan, counts, () => sleep(plan.measuredMs)));
-  const result = await Promise.race([measuring, loops.then(throwEndedEarly)]);
-  for (const client of clients) client.stop();
+  let isStopped = false;
+  const waitUntil = (condition: () => boolean): Promise<void> =>
+    eventually('the server replies', () => isStopped || condition(), undefined, { intervalMs: REPLY_POLL_INTERVAL_MS });
+  const warmUpAndMeasure = async (): Promise<void> => {
+    await sleep(plan.warmUpMs);
+    await waitUntil(isSteady);
+    // A stall can outlast a short interval, and a throughput of 0 has no ratio.
+    await counts.measure(() => sleep(plan.measuredMs).then(() => waitUntil(() => counts.operations > 0)));
+  };
+  try {
+    await Promise.race([warmUpAndMeasure(), loops.then(throwEndedEarly)]);
+  } finally {
+    isStopped = true;
+    for (const client of clients) client.stop();
+  }
   await withTimeout(DRAIN_TIMEOUT_MS, 'the last replies', loops);
-  return result;
 }
 
 /** Seeds the workload, then sends one request per seeded item. */
@@ -132,16 +157,14 @@ async function runFixedCount(
   plan: LoadPlan,
   workload: Workload,
   sessions: readonly LoadSession[],
-  counts: LoadCounters,
-): Promise<Measurement> {
+  counts: LoadTally,
+): Promise<void> {
   const requests = Math.ceil(fixedRequestCount(plan) / sessions.length);
   const seeding = sessions.map((session, i) => session.loop(workload.seed?.(i) ?? [], UNDO_OUTSTANDING, requests));
   await withTimeout(UNDO_TIMEOUT_MS, 'the workload to be seeded', Promise.all(seeding));
   await sleep(plan.warmUpMs);
   const startLoops = () => sessions.map((session, i) => session.loop(workload.requests(i), plan.outstanding, requests));
-  return measure(plan, counts, () =>
-    withTimeout(FIXED_COUNT_TIMEOUT_MS, 'the load to finish', Promise.all(startLoops())),
-  );
+  await counts.measure(() => withTimeout(FIXED_COUNT_TIMEOUT_MS, 'the load to finish', Promise.all(startLoops())));
 }
 
 /** Enough requests for about one second. */
@@ -152,10 +175,6 @@ function fixedRequestCount({ sessions, outstanding }: LoadPlan): number {
 const MIN_FIXED_REQUESTS = 4000;
 const MAX_FIXED_REQUESTS = 160_000;
 const FIXED_COUNT_TIMEOUT_MS = 60_000;
-
-function openSessions(plan: LoadPlan, counts: LoadCounters): Promise<LoadSession[]> {
-  return Promise.all(Array.from({ length: plan.sessions }, (_, i) => openLoadSession(targetOf(plan, i), counts)));
-}
 
 const targetOf = ({ ports, caCert }: LoadPlan, session: number): Target => ({
   port: ports[session % ports.length] as number,
@@ -173,45 +192,6 @@ async function undo(workload: Workload, sessions: readonly LoadSession[]): Promi
   await Promise.all(sessions.map((session, i) => session.loop(undo(i), UNDO_OUTSTANDING, session.sent)));
 }
 
-/** @param load the measurement lasts until its promise resolves */
-async function measure(plan: LoadPlan, counts: LoadCounters, load: () => Promise<unknown>): Promise<Measurement> {
-  const startMs = performance.now();
-  const generatorStart = process.cpuUsage();
-  const serverStart = cpuSecondsOf(plan.serverPids);
-  counts.recording = true;
-  await load();
-  counts.recording = false;
-  const seconds = (performance.now() - startMs) / 1000;
-  const generator = process.cpuUsage(generatorStart);
-  const serverEnd = cpuSecondsOf(plan.serverPids);
-  const { operations, latencies } = counts;
-  // In an open loop, a stall is a result: its requests are answered later, and count with their full latency.
-  if (operations === 0 && plan.rate === undefined) throw new Error(`no reply in ${seconds.toFixed(1)} s`);
-  return {
-    seconds,
-    operations,
-    opsPerSecond: operations / seconds,
-    ...percentilesOf(latencies),
-    generatorCores: (generator.user + generator.system) / 1e6 / seconds,
-    serverCores: serverStart === null || serverEnd === null ? null : (serverEnd - serverStart) / seconds,
-    serverRssBytes: rssBytesOf(plan.serverPids),
-  };
-}
-
-function percentilesOf(latencies: LatencyHistogram): Pick<LoadResult, `${'p50' | 'p90' | 'p99' | 'p999' | 'max'}Us`> {
-  return {
-    p50Us: latencies.percentileUs(50),
-    p90Us: latencies.percentileUs(90),
-    p99Us: latencies.percentileUs(99),
-    p999Us: latencies.percentileUs(99.9),
-    maxUs: latencies.maxUs,
-  };
-}
-
 function throwEndedEarly(): never {
   throw new Error('the load ended before it was stopped');
-}
-
-function sendToParent(message: GeneratorMessage): void {
-  process.send?.(message, () => process.exit());
 }

@@ -1,8 +1,9 @@
-/** Tests of the load generator as a child process, against the echo server. */
+/** Tests of the load generator against the echo server. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type BenchServer, startServer } from '../servers/bench-server.node.js';
+import { runLoad } from './load-generator.node.js';
 import { isSustained, type LoadPlan } from './load-plan.js';
-import { runLoad } from './run-load.node.js';
+import { LoadTally } from './load-tally.node.js';
 
 let server: BenchServer;
 let plan: LoadPlan;
@@ -14,9 +15,8 @@ beforeAll(async () => {
     sessions: 3,
     outstanding: 4,
     ports: server.members.map(({ port }) => port),
-    serverPids: server.members.map(({ pid }) => pid),
     warmUpMs: 10,
-    measuredMs: 1000,
+    measuredMs: 100,
   };
 });
 
@@ -32,6 +32,14 @@ describe('the load generator', () => {
     expect(result.p99Us).toBeGreaterThanOrEqual(result.p50Us);
     expect(result.p999Us).toBeGreaterThanOrEqual(result.p99Us);
     expect(result.maxUs).toBeGreaterThanOrEqual(result.p999Us);
+  });
+
+  test('adds up the runs that share a tally', async () => {
+    const tally = new LoadTally();
+    const [first, both] = [await runLoad(plan, tally), await runLoad(plan, tally)];
+    expect(both.seconds).toBeGreaterThan(first.seconds);
+    expect(both.operations).toBeGreaterThan(first.operations);
+    expect(tally.latencies.count).toBe(both.operations);
   });
 
   test('an open loop that the server cannot sustain ends, and counts the backlog as latency', async () => {

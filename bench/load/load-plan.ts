@@ -1,4 +1,4 @@
-/** The messages between the benchmark and its load generator process: the load plan and its result. */
+/** What the load generator is asked to do, and what it measures. */
 
 export interface Load {
   readonly sessions: number;
@@ -14,8 +14,6 @@ export interface LoadPlan extends Load {
   readonly ports: readonly number[];
   /** The CA certificate that signed the servers' certificates, in PEM format. If absent, TLS is not used. */
   readonly caCert?: string | undefined;
-  /** The processes whose CPU time and memory are measured. */
-  readonly serverPids: readonly number[];
   /** How long the load runs before recording starts. */
   readonly warmUpMs: number;
   readonly measuredMs: number;
@@ -37,12 +35,16 @@ export interface LoadResult {
   readonly generatorCores: number;
   /** Null if /proc is unavailable. */
   readonly serverCores: number | null;
+  /** The part of `serverCores` that a JVM spent on compiling. Absent in older results. */
+  readonly compilerCores?: number | null;
   readonly serverRssBytes: number | null;
 }
 
-export type GeneratorMessage =
-  | { readonly type: 'result'; readonly result: LoadResult }
-  | { readonly type: 'failed'; readonly message: string };
+/** A JVM never quite stops compiling, so it counts as warm below this share of its CPU time. */
+const WARM_COMPILER_SHARE = 0.05;
+
+export const isCompiling = (compilerCpu: number, totalCpu: number): boolean =>
+  compilerCpu > WARM_COMPILER_SHARE * totalCpu;
 
 /** Below 1, because a short pause at the end of a run moves a few replies past it. */
 const SUSTAINED_FRACTION = 0.98;

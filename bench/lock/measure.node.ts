@@ -14,6 +14,7 @@ import { type InteractiveProcess, spawnInteractive } from '#tests/processes/inte
 import type { Progress } from '../interleave.node.js';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import type { LockResult, MeasurementSeries, Settings } from '../results.js';
+import { repeatRounds } from '../rounds.node.js';
 import { startServer } from '../servers/bench-server.node.js';
 
 interface Waiters {
@@ -85,15 +86,10 @@ export async function measureLock(
 ): Promise<MeasurementSeries<LockResult>> {
   const server = await startServer('ours');
   const port = server.members[0]?.port ?? 0;
-  const measured: LockResult[][] = [];
-  for (let round = 0; round < rounds; round++) {
-    const results: LockResult[] = [];
-    for (const client of lockClients) {
-      results.push(await measureHandovers(client, { port, path: `/${client}-${round}`, count }));
-    }
-    measured.push(results);
-    progress(`lock, round ${round + 1} of ${rounds}`);
-  }
+  const measured = await repeatRounds(rounds, lockClients, (client, round) => {
+    progress(`lock: round ${round} of ${rounds}, ${client}`);
+    return measureHandovers(client, { port, path: `/${client}-${round}`, count });
+  });
   await server.stop();
   return { name: `${count} for one lock`, rounds: measured };
 }

@@ -5,28 +5,25 @@ export type Overrides = Readonly<Record<string, string>>;
 
 export const PLAN_MINUTES = 30;
 
-/** Single rounds are noisy, so several short ones give a steadier median than a few long ones. */
-const ROUNDS = '--rounds 5 --seconds 1.5 --warm-up 0.5';
-const STANDALONE = `${ROUNDS} --first-warm-up 8`;
-/** These workloads grow the tree while they run. Deleting their znodes afterward continues the warm-up. */
-const GROWING = `${ROUNDS} --first-warm-up 5`;
-/** Three JVMs compile their code on the cores that also serve the load, so they need much longer. */
-const ENSEMBLE = '--members 3 --rounds 5 --seconds 1.5 --warm-up 1 --first-warm-up 30';
+const ROUNDS = '--rounds 5 --seconds 1 --warm-up 0.2';
+const STANDALONE = `${ROUNDS} --first-warm-up 1`;
+/** Three servers compile their code on the cores that also serve the load, so they need longer. */
+const ENSEMBLE = `--members 3 ${ROUNDS} --first-warm-up 2`;
+
+/** The loads of a step share one warm-up of the JVM per round, which takes longer than all of them together. */
+const STANDALONE_LOADS = [
+  'get:1:1 get:10:16 children:10:16 mixed:10:16',
+  'set:1:1 set:10:1 set:10:16 create:10:16 multi:10:1 multi:10:4 churn:10:1',
+].join(' ');
 
 /** The first step includes Apache's server, because it describes the machine for the whole run. */
 const STEPS: readonly string[] = [
   'startup -- --vs apache --rounds 7',
   'fanout -- --vs apache,ceiling --watchers 1000,10000 --rounds 5',
-  `get -- --vs apache,ceiling --load 1:1,10:16 ${STANDALONE}`,
-  `children mixed -- --vs apache,ceiling --load 10:16 ${STANDALONE}`,
-  `set -- --vs apache,ceiling --load 1:1,10:1,10:16 ${STANDALONE}`,
-  `create -- --vs apache,ceiling --load 10:16 ${GROWING}`,
-  `multi -- --vs apache,ceiling --load 10:1,10:4 ${GROWING}`,
-  `churn -- --vs apache,ceiling --load 10:1 ${STANDALONE}`,
+  `${STANDALONE_LOADS} -- --vs apache,ceiling ${STANDALONE}`,
   `get set -- --vs apache --tls --load 10:16 ${STANDALONE}`,
   `get set -- --vs apache --rate 10000 ${STANDALONE}`,
-  `set -- --vs apache --load 10:1,10:16 ${ENSEMBLE}`,
-  `set -- --vs apache --load 1:1 --per-role ${ENSEMBLE}`,
+  `set:10:1 set:10:16 set:1:1:leader set:1:1:follower -- --vs apache ${ENSEMBLE}`,
   'failover -- --vs apache --rounds 5',
   'lock -- --waiters 1000 --rounds 5',
   'memory -- --vs apache',
@@ -43,7 +40,7 @@ export const SCALING_FLAGS: readonly string[] = [
   '--waiters',
 ];
 
-/** A cold server may not reply at all in less time. */
+/** A cold server hardly replies in less time. */
 export const MIN_FIRST_WARM_UP_SECONDS = 1;
 
 /** Returns the arguments of `npm run bench` for each step. `--warm-up` also replaces the first warm-up. */

@@ -1,10 +1,10 @@
 /** The report's tables for workloads: throughput in a closed loop, and latency percentiles in an open loop. */
-import { median } from '#runtime/median.js';
-import { formatTable, type Row } from '#runtime/table.js';
-import { isSustained, type LoadResult } from '../load/load-plan.js';
+import type { Row } from '#runtime/table.js';
+import { isCompiling, isSustained, type LoadResult } from '../load/load-plan.js';
 import type { BenchResults, MeasurementSeries, Settings } from '../results.js';
 import { formatTopology, isStandalone } from '../servers/topology.js';
-import { column, formatCount, formatThreeDigits, ONE_LABEL, ratioCell, ratioTitle } from './table.js';
+import { geometricMean } from './statistics.js';
+import { column, formatCount, formatRatioTable, formatThreeDigits, ONE_LABEL, ratioCell, ratioTitle } from './table.js';
 
 /** A load generator that uses more than this fraction of a core may be the bottleneck. */
 const BUSY_GENERATOR_CORES = 0.85;
@@ -20,21 +20,30 @@ export const PERCENTILES: readonly (readonly [string, (result: LoadResult) => nu
 
 export function loadLines(results: BenchResults): string[] {
   const { settings, loads } = results;
-  const { rounds, warmUpSeconds, measuredSeconds, rate } = settings;
+  const { warmUpSeconds, measuredSeconds, rate } = settings;
+  const warming = loads.filter(hasColdJvm).map(({ name }) => `  ${name}`);
   return [
     ...ensembleLines(settings),
     ...(settings.isTls ? ['All clients connect over TLS.'] : []),
-    `Medians of ${rounds} rounds of ${measuredSeconds} s, each after a warm-up of ${warmUpSeconds} s.`,
+    `Geometric means. Rounds: ${loads.at(-1)?.rounds.length}, each of ${measuredSeconds} s with a warm-up of ${warmUpSeconds} s.`,
     ...(rate === undefined ? closedLoopLines(results) : openLoopLines(results, rate)),
     ...(loads.some(hasBusyGenerator)
       ? ['', '! The load generator was nearly saturated; the server may be faster than shown.']
       : []),
+    ...(warming.length > 0
+      ? ['', 'The JVM was still compiling during these loads; raise --first-warm-up.', ...warming]
+      : []),
   ];
+}
+
+export function hasColdJvm({ rounds }: MeasurementSeries<LoadResult>): boolean {
+  const coldRounds = rounds.flat().filter((each) => isCompiling(each.compilerCores ?? 0, each.serverCores ?? 0));
+  return coldRounds.length > rounds.length / 2;
 }
 
 export function hasBusyGenerator({ rounds }: MeasurementSeries<LoadResult>): boolean {
   return (rounds[0] ?? []).some(
-    (_, i) => median(column(rounds, i).map(({ generatorCores }) => generatorCores)) > BUSY_GENERATOR_CORES,
+    (_, i) => geometricMean(column(rounds, i).map(({ generatorCores }) => generatorCores)) > BUSY_GENERATOR_CORES,
   );
 }
 
@@ -42,15 +51,15 @@ function closedLoopLines({ servers, loads }: BenchResults): string[] {
   const rows = loads.flatMap(({ name, rounds }) => [
     [name],
     ...servers.slice(0, rounds[0]?.length).map((server, i): Row => {
-      const medianOf = (value: (result: LoadResult) => number): number => median(column(rounds, i).map(value));
-      const generatorCores = medianOf((result) => result.generatorCores);
+      const meanOf = (value: (result: LoadResult) => number): number => geometricMean(column(rounds, i).map(value));
+      const generatorCores = meanOf((result) => result.generatorCores);
       return [
         `  ${server}`,
-        formatCount(medianOf((result) => result.opsPerSecond)),
-        formatMicroseconds(medianOf((result) => result.p50Us)),
-        formatMicroseconds(medianOf((result) => result.p99Us)),
-        formatMicroseconds(medianOf((result) => result.p999Us)),
-        medianOf((result) => result.serverCores ?? Number.NaN).toFixed(2),
+        formatCount(meanOf((result) => result.opsPerSecond)),
+        formatMicroseconds(meanOf((result) => result.p50Us)),
+        formatMicroseconds(meanOf((result) => result.p99Us)),
+        formatMicroseconds(meanOf((result) => result.p999Us)),
+        meanOf((result) => result.serverCores ?? Number.NaN).toFixed(2),
         `${generatorCores > BUSY_GENERATOR_CORES ? '!' : ''}${generatorCores.toFixed(2)}`,
         ratioCell(rounds, i, (result) => result.opsPerSecond),
       ];
@@ -60,7 +69,7 @@ function closedLoopLines({ servers, loads }: BenchResults): string[] {
     ['', '', 'p50', 'p99', 'p99.9', 'server', 'load'],
     ['', 'ops/s', 'µs', 'µs', 'µs', 'cores', 'cores', ratioTitle(servers)],
   ];
-  return ['', ...formatTable([...header, ...rows], ONE_LABEL)];
+  return ['', ...formatRatioTable([...header, ...rows], ONE_LABEL)];
 }
 
 function openLoopLines({ servers, loads }: BenchResults, rate: number): string[] {
@@ -71,8 +80,8 @@ function openLoopLines({ servers, loads }: BenchResults, rate: number): string[]
       const mark = results.every((result) => isSustained(result, rate)) ? '' : '*';
       return [
         `  ${server}`,
-        `${mark}${formatCount(median(results.map(({ opsPerSecond }) => opsPerSecond)))}`,
-        ...PERCENTILES.map(([, valueUs]) => formatThreeDigits(median(results.map(valueUs)) / 1000)),
+        `${mark}${formatCount(geometricMean(results.map(({ opsPerSecond }) => opsPerSecond)))}`,
+        ...PERCENTILES.map(([, valueUs]) => formatThreeDigits(geometricMean(results.map(valueUs)) / 1000)),
         ratioCell(rounds, i, ({ p99Us }) => p99Us),
       ];
     }),
@@ -87,7 +96,7 @@ function openLoopLines({ servers, loads }: BenchResults, rate: number): string[]
   return [
     `Open loop at ${rate} requests/s. Latency is in ms, from when a request was due.`,
     '',
-    ...formatTable([header, ...rows], ONE_LABEL),
+    ...formatRatioTable([header, ...rows], ONE_LABEL),
     ...(isAllSustained
       ? []
       : [
@@ -105,7 +114,9 @@ function ensembleLines({ members, layouts = [{ voters: members, observers: 0 }],
     others.length > 0
       ? 'The ensemble size follows the workload; 3+10 means 3 voters and 10 observers.'
       : `Each ensemble has ${only && formatTopology(only)} servers.`,
-    isPerRole ? 'All sessions connect to one member with the named role.' : 'Sessions are spread over all members.',
+    isPerRole
+      ? 'All sessions connect to one member with the named role.'
+      : 'Sessions are spread over all members, unless a load names a role.',
     'Cores are summed over all members.',
   ];
 }

@@ -4,32 +4,40 @@ import type { BenchResults } from '../results.js';
 import { formatReport } from './report.js';
 import { formatCount } from './table.js';
 
-/** The report without the description of the machine. */
-const bodyOf = (report: string): string => report.slice(report.indexOf('\n\n') + 2).trimEnd();
+/** The report without the description of the machine and the note on ratios. */
+const bodyOf = (report: string): string =>
+  report
+    .slice(report.indexOf('\n\n') + 2)
+    .replace(/A ratio comes with.*/s, '')
+    .trimEnd();
 
 describe('formatReport', () => {
-  test('shows medians and per-round ratios', () => {
+  test('shows geometric means, their ratios, and the verdict on a level one', () => {
     expect(formatReport(results)).toMatchInlineSnapshot(`
       "Some CPU, 2 cores, 8.0 GiB, Linux 6.1
       9.50k fdatasync/s; Node v20.20.2, Java 17.0.15, Apache ZooKeeper 3.8.0
 
-      Medians of 3 rounds of 3 s, each after a warm-up of 1 s.
+      Geometric means. Rounds: 3, each of 3 s with a warm-up of 1 s.
 
                          p50   p99  p99.9  server   load
                  ops/s    µs    µs     µs   cores  cores      ours / apache
       get 10:16
-        ours     1.20M  91.5   259    800    1.00  !0.90
-        apache    100k  1425  2621  45000    1.50   0.30  12.0 (6.00..13.0)
+        ours     1.23M  91.5   259    800    1.00  !0.90
+        apache    126k  1425  2621  45000    1.50   0.30   9.78 (0.86..112)
+                                                          too noisy to tell
 
       ! The load generator was nearly saturated; the server may be faster than shown.
 
       Time from process start to the first session, and resident memory at that point.
 
-                           median    min..max      ours / apache
-      startup, ms  ours      80.0  70.0..95.0
-                   apache     320    300..330  0.25 (0.23..0.29)
-      RSS, MB      ours      43.0  43.0..43.0
-                   apache    68.0  68.0..68.0  0.63 (0.63..0.63)
+                           mean    min..max      ours / apache
+      startup, ms  ours    81.0  70.0..95.0
+                   apache   316    300..330  0.26 (0.14..0.47)
+      RSS, MB      ours    43.0  43.0..43.0
+                   apache  68.0  68.0..68.0  0.63 (0.63..0.63)
+
+      A ratio comes with its 99% confidence interval. It shows a difference only if
+      all of that interval is more than 5% from 1. More --rounds narrow the interval.
       "
     `);
   });
@@ -46,13 +54,14 @@ describe('formatReport', () => {
       "Each ensemble has 3 servers.
       All sessions connect to one member with the named role.
       Cores are summed over all members.
-      Medians of 3 rounds of 3 s, each after a warm-up of 1 s.
+      Geometric means. Rounds: 3, each of 3 s with a warm-up of 1 s.
 
                                 p50   p99  p99.9  server   load
                         ops/s    µs    µs     µs   cores  cores      ours / apache
       set 1:1 follower
-        ours            1.20M  91.5   259    800    1.00  !0.90
-        apache           100k  1425  2621  45000    1.50   0.30  12.0 (6.00..13.0)
+        ours            1.23M  91.5   259    800    1.00  !0.90
+        apache           126k  1425  2621  45000    1.50   0.30   9.78 (0.86..112)
+                                                                 too noisy to tell
 
       ! The load generator was nearly saturated; the server may be faster than shown."
     `);
@@ -66,11 +75,11 @@ describe('formatReport', () => {
     const clients = [{ name: 'get 100', rounds: [round(90_000, 6000), round(60_000, 6000), round(72_000, 6000)] }];
     const text = formatReport({ ...results, loads: [], startUp: null, clients });
     expect(bodyOf(text)).toMatchInlineSnapshot(`
-      "Clients on one server, by operation and requests in flight. Medians of rounds.
+      "Clients on one server, by operation and requests in flight. Geometric means.
 
                       ops/s  RSS B/watch  ours / this client
-      get 100  ours   72.0k
-               kazoo  6.00k                12.0 (10.0..15.0)"
+      get 100  ours   73.0k
+               kazoo  6.00k                12.2 (3.80..38.9)"
     `);
   });
 
@@ -85,12 +94,13 @@ describe('formatReport', () => {
     const rounds = [0.5, 0.4, 0.6].map((seconds) => [result('ours', seconds), result('curator', 1)]);
     const text = formatReport({ ...results, loads: [], startUp: null, lock: { name: '1000 for one lock', rounds } });
     expect(bodyOf(text)).toMatchInlineSnapshot(`
-      "Time from the first release until all waiters have held the lock. Medians.
+      "Time from the first release until all waiters have held the lock.
 
                                             requests    watches
                                   seconds  /handover  /handover  this client / ours
-      1000 for one lock  ours        0.50        3.0        1.0
-                         curator     1.00        3.0        1.0   2.00 (1.67..2.50)"
+      1000 for one lock  ours        0.49        3.0        1.0
+                         curator     1.00        3.0        1.0   2.03 (0.63..6.49)
+                                                                  too noisy to tell"
     `);
   });
 
@@ -134,10 +144,11 @@ describe('formatReport', () => {
     const rounds = [2, 2.5, 3].map((seconds) => [oursStartingIn(seconds), theirs]);
     const text = formatReport({ ...results, loads: [], startUp: null, storage: { name: '1000000 nodes', rounds } });
     expect(bodyOf(text)).toMatchInlineSnapshot(`
-      "A server with 1000000 nodes. Medians of all rounds.
+      "A server with 1000000 nodes. Geometric means of all rounds.
 
                                               ours  apache      ours / apache
-      start on prepared files, s              2.50    5.00  0.50 (0.40..0.60)
+      start on prepared files, s              2.47    5.00  0.49 (0.15..1.58)
+                                                            too noisy to tell
       start on prepared files, CPU s          3.00    10.0  0.30 (0.30..0.30)
       RSS after startup, MB                    480    1030  0.47 (0.47..0.47)
       RSS after writes, MB                     500    1200  0.42 (0.42..0.42)
@@ -162,14 +173,14 @@ describe('formatReport', () => {
 
   test('gives each of several competitors its own ratio', () => {
     expect(bodyOf(formatReport(threeServers))).toMatchInlineSnapshot(`
-      "Medians of 3 rounds of 3 s, each after a warm-up of 1 s.
+      "Geometric means. Rounds: 1, each of 3 s with a warm-up of 1 s.
 
                             p50   p99  p99.9  server   load
-                    ops/s    µs    µs     µs   cores  cores        ours / this
+                    ops/s    µs    µs     µs   cores  cores       ours / this
       create 10:16
         ours        1.20M  91.5   259    800    1.00  !0.90
-        apache       100k  1425  2621  45000    1.50   0.30  12.0 (12.0..12.0)
-        abc1234     1.50M  91.5   259    800    1.00  !0.90  0.80 (0.80..0.80)
+        apache       100k  1425  2621  45000    1.50   0.30  12.0 (one round)
+        abc1234     1.50M  91.5   259    800    1.00  !0.90  0.80 (one round)
 
       ! The load generator was nearly saturated; the server may be faster than shown."
     `);
@@ -178,14 +189,14 @@ describe('formatReport', () => {
   test('marks a server that did not sustain the rate', () => {
     const settings = { ...results.settings, rate: 1_200_000 };
     expect(bodyOf(formatReport({ ...threeServers, settings }))).toMatchInlineSnapshot(`
-      "Medians of 3 rounds of 3 s, each after a warm-up of 1 s.
+      "Geometric means. Rounds: 1, each of 3 s with a warm-up of 1 s.
       Open loop at 1200000 requests/s. Latency is in ms, from when a request was due.
 
                     ops/s   p50   p90   p99  p99.9   max    p99 ours / this
       create 10:16
         ours        1.20M  0.09  0.15  0.26   0.80  4.00
-        apache      *100k  1.43  2.00  2.62   45.0  4.00  0.10 (0.10..0.10)
-        abc1234     1.50M  0.09  0.15  0.26   0.80  4.00  1.00 (1.00..1.00)
+        apache      *100k  1.43  2.00  2.62   45.0  4.00  0.099 (one round)
+        abc1234     1.50M  0.09  0.15  0.26   0.80  4.00   1.00 (one round)
 
       * The rate was not sustained in at least one round. Latency then includes a
         backlog, which grows with the length of the run.
@@ -201,9 +212,9 @@ describe('formatReport', () => {
       "Time without writes when the leader can send but not receive.
       tickTime is 2000 ms and syncLimit is 5 ticks.
 
-                            median      min..max      ours / apache
-      failover, ms  ours     12000  12000..12000
-                    apache   60000  60000..60000  0.20 (0.20..0.20)
+                             mean      min..max     ours / apache
+      failover, ms  ours    12000  12000..12000
+                    apache  60000  60000..60000  0.20 (one round)
       apache did not recover in every round, so its times are lower bounds."
     `);
   });

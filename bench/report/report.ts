@@ -1,7 +1,7 @@
-/** Formats benchmark results as text tables, with medians and the range of each ratio. */
+/** Formats benchmark results as text tables, with the statistic of `statistics.ts`. */
 
 import { median } from '#runtime/median.js';
-import { formatTable, type Row } from '#runtime/table.js';
+import type { Row } from '#runtime/table.js';
 import type {
   BenchResults,
   ClientResult,
@@ -20,11 +20,12 @@ import type {
   Variant,
 } from '../results.js';
 import { loadLines } from './load-tables.js';
-import { ratioSpread } from './statistics.js';
+import { geometricMean, ratioOf } from './statistics.js';
 import {
   column,
   formatCount,
-  formatSpread,
+  formatRatioCell,
+  formatRatioTable,
   formatThreeDigits,
   ONE_LABEL,
   ratioCell,
@@ -33,6 +34,11 @@ import {
 } from './table.js';
 
 type Servers = readonly string[];
+
+const RATIO_NOTE = [
+  'A ratio comes with its 99% confidence interval. It shows a difference only if',
+  'all of that interval is more than 5% from 1. More --rounds narrow the interval.',
+];
 
 export function formatReport(results: BenchResults): string {
   const { loads, startUp, restart, failover, memory, micro, clients, lock, storage, successors, fanOut = [] } = results;
@@ -49,7 +55,8 @@ export function formatReport(results: BenchResults): string {
     lock && lockLines(lock),
     storage && storageLines(servers, storage),
     successors && ['ZooKeeper and its successors. Medians of all rounds.', '', ...successorLines(successors)],
-    micro.length > 0 && formatTable([['', 'calls/s', '±', 'ns'], ...micro.map(microRow)], ONE_LABEL),
+    micro.length > 0 && formatRatioTable([['', 'calls/s', '±', 'ns'], ...micro.map(microRow)], ONE_LABEL),
+    (results.servers.length > 1 || clients.length > 0 || Boolean(lock)) && RATIO_NOTE,
     isCeilingLeftOut(results) && [
       'The ceiling server is left out where it does not apply: it runs only fanout',
       'and standalone workloads without TLS.',
@@ -142,10 +149,16 @@ function spreadTable<Result>(
     servers.map((server, i): Row => {
       const values = column(rounds, i).map(value);
       const range = [Math.min(...values), Math.max(...values)].map(formatThreeDigits).join('..');
-      return [i === 0 ? name : '', server, formatThreeDigits(median(values)), range, ratioCell(rounds, i, value)];
+      return [
+        i === 0 ? name : '',
+        server,
+        formatThreeDigits(geometricMean(values)),
+        range,
+        ratioCell(rounds, i, value),
+      ];
     }),
   );
-  return formatTable([['', '', 'median', 'min..max', ratioTitle(servers)], ...rows], TWO_LABELS);
+  return formatRatioTable([['', '', 'mean', 'min..max', ratioTitle(servers)], ...rows], TWO_LABELS);
 }
 
 function memoryLines(servers: Servers, memory: readonly MemoryResult[]): string[] {
@@ -160,7 +173,7 @@ function memoryLines(servers: Servers, memory: readonly MemoryResult[]): string[
   return [
     'Memory per idle session and per watch: resident set and, for Java, live heap.',
     '',
-    ...formatTable([['', '', 'count', 'seconds', 'RSS B', 'heap B'], ...rows], TWO_LABELS),
+    ...formatRatioTable([['', '', 'count', 'seconds', 'RSS B', 'heap B'], ...rows], TWO_LABELS),
   ];
 }
 
@@ -172,30 +185,30 @@ function clientLines(clients: readonly MeasurementSeries<ClientResult>[]): strin
       return [
         i === 0 ? name : '',
         client,
-        formatCount(median(results.map(({ operationsPerSecond }) => operationsPerSecond))),
+        formatCount(geometricMean(results.map(({ operationsPerSecond }) => operationsPerSecond))),
         bytes.length === 0 ? '' : median(bytes).toFixed(0),
         ratioCell(rounds, i, ({ operationsPerSecond }) => operationsPerSecond),
       ];
     }),
   );
   return [
-    'Clients on one server, by operation and requests in flight. Medians of rounds.',
+    'Clients on one server, by operation and requests in flight. Geometric means.',
     '',
-    ...formatTable([['', '', 'ops/s', 'RSS B/watch', 'ours / this client'], ...rows], TWO_LABELS),
+    ...formatRatioTable([['', '', 'ops/s', 'RSS B/watch', 'ours / this client'], ...rows], TWO_LABELS),
   ];
 }
 
 function lockLines({ name, rounds }: MeasurementSeries<LockResult>): string[] {
   const secondsOf = (index: number): number[] => column(rounds, index).map(({ seconds }) => seconds);
   const rows = (rounds[0] ?? []).map(({ client }, i): Row => {
-    const medianOf = (value: (result: LockResult) => number): number => median(column(rounds, i).map(value));
+    const meanOf = (value: (result: LockResult) => number): number => geometricMean(column(rounds, i).map(value));
     return [
       i === 0 ? name : '',
       client,
-      medianOf((result) => result.seconds).toFixed(2),
-      medianOf((result) => result.requestsPerHandover).toFixed(1),
-      medianOf((result) => result.eventsPerHandover).toFixed(1),
-      i === 0 ? '' : formatSpread(ratioSpread(secondsOf(i), secondsOf(0))),
+      meanOf((result) => result.seconds).toFixed(2),
+      meanOf((result) => result.requestsPerHandover).toFixed(1),
+      meanOf((result) => result.eventsPerHandover).toFixed(1),
+      i === 0 ? '' : formatRatioCell(ratioOf(secondsOf(i), secondsOf(0))),
     ];
   });
   const header = [
@@ -203,9 +216,9 @@ function lockLines({ name, rounds }: MeasurementSeries<LockResult>): string[] {
     ['', '', 'seconds', '/handover', '/handover', 'this client / ours'],
   ];
   return [
-    'Time from the first release until all waiters have held the lock. Medians.',
+    'Time from the first release until all waiters have held the lock.',
     '',
-    ...formatTable([...header, ...rows], TWO_LABELS),
+    ...formatRatioTable([...header, ...rows], TWO_LABELS),
   ];
 }
 
@@ -214,7 +227,9 @@ function storageLines(servers: Servers, { name, rounds }: MeasurementSeries<Stor
   const metricRow = (name: string, read: (result: StorageResult) => number | undefined): Row => {
     const value = (result: StorageResult): number => read(result) ?? Number.NaN;
     const values = servers.map((_, i) => column(rounds, i).map(value));
-    const cells = values.map((samples) => (samples.some(Number.isNaN) ? '' : formatThreeDigits(median(samples))));
+    const cells = values.map((samples) =>
+      samples.some(Number.isNaN) ? '' : formatThreeDigits(geometricMean(samples)),
+    );
     return [name, ...cells, ...cells.map((cell, i) => (cell === '' ? '' : ratioCell(rounds, i, value)))];
   };
   const tools = Object.keys(rounds[0]?.[0]?.tools ?? {});
@@ -233,7 +248,7 @@ function storageLines(servers: Servers, { name, rounds }: MeasurementSeries<Stor
       metricRow(`${tool}, CPU s`, (result) => result.tools[tool]?.cpuSeconds),
     ]),
   ];
-  return [`A server with ${name}. Medians of all rounds.`, '', ...formatTable(rows, ONE_LABEL)];
+  return [`A server with ${name}. Geometric means of all rounds.`, '', ...formatRatioTable(rows, ONE_LABEL)];
 }
 
 /** Formats a Markdown table, as shown in chapter 33. */

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { median } from '#runtime/median.js';
-import { ratioSpread, spreadOf } from './statistics.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { formatRatio, geometricMean, isLevel, ratioOf, type Verdict, verdictOf } from './statistics.js';
 
-describe('round statistics', () => {
+describe('median', () => {
   test('the median is the middle value, or the mean of the two middle values', () => {
     expect(median([30, 10, 20])).toBe(20);
     expect(median([40, 10, 20, 30])).toBe(25);
@@ -16,19 +17,68 @@ describe('round statistics', () => {
   test('the median of an empty list throws', () => {
     expect(() => median([])).toThrow(RangeError);
   });
+});
 
-  test('spreadOf does not modify its input', () => {
-    const rounds = [3, 1, 2];
-    expect(spreadOf(rounds)).toEqual({ median: 2, min: 1, max: 3 });
-    expect(rounds).toEqual([3, 1, 2]);
+describe('ratioOf', () => {
+  test('is the quotient of the two figures', () => {
+    // The medians are 200 and 100, but the median of the ratios is 3.
+    const [ours, theirs] = [
+      [100, 200, 900],
+      [100, 50, 300],
+    ];
+    expect(ratioOf(ours, theirs).value).toBeCloseTo(geometricMean(ours) / geometricMean(theirs));
   });
 
-  test('ratios are computed per round, not between medians', () => {
-    // The ratio of the medians would be 200 / 100 = 2.
-    expect(ratioSpread([100, 200, 900], [100, 50, 300])).toEqual({ median: 3, min: 1, max: 4 });
+  test('ignores a change of speed that affects both sides of a round', () => {
+    expect(formatRatio(ratioOf([130, 1300, 13], [100, 1000, 10]))).toBe('1.30 (1.30 to 1.30)');
   });
 
-  test('ratioSpread rejects different numbers of rounds', () => {
-    expect(() => ratioSpread([1, 2], [1])).toThrow('cannot compare 2 rounds with 1');
+  test.each([2, 3, 6, 11, 12, 30])('the interval of %d rounds misses the true ratio once in a hundred', (rounds) => {
+    const intervals = simulate(10_000, rounds, 1, 0.1).map(({ interval }) => interval ?? [1, 1]);
+    const misses = intervals.filter(([low, high]) => low > 1 || high < 1).length;
+    expect(misses).toBeGreaterThan(70);
+    expect(misses).toBeLessThan(130);
+  });
+
+  test('rejects different numbers of rounds', () => {
+    expect(() => ratioOf([1, 2], [1])).toThrow('cannot compare 2 rounds with 1');
   });
 });
+
+describe('verdictOf', () => {
+  test.each<[number[], Verdict]>([
+    [[128, 130, 132], 'faster'],
+    [[70, 71, 72], 'slower'],
+    [[103, 103, 103], 'no difference'],
+    [[97, 97, 97], 'no difference'],
+    [[60, 100, 160], 'too noisy to tell'],
+    [[500], 'too noisy to tell'],
+  ])('%j against 100 is %s', (ours, verdict) => {
+    const theirs = ours.map(() => 100);
+    expect(verdictOf(ratioOf(ours, theirs))).toBe(verdict);
+    expect(verdictOf(ratioOf(theirs, ours), 'lower')).toBe(verdict);
+  });
+
+  test.each([
+    { noise: 0.03, maxPerThousand: 0 },
+    { noise: 0.1, maxPerThousand: 4 },
+    { noise: 0.5, maxPerThousand: 10 },
+  ])('identical servers with a noise of $noise are level', ({ noise, maxPerThousand }) => {
+    const differences = simulate(5000, 6, 1, noise).filter((ratio) => !isLevel(verdictOf(ratio)));
+    expect(differences.length / 5).toBeLessThanOrEqual(maxPerThousand);
+  });
+
+  test('eight rounds on a quiet machine find a factor of 1.3', () => {
+    const found = simulate(1000, 8, 1.3, 0.07).filter((ratio) => verdictOf(ratio) === 'faster');
+    expect(found.length).toBeGreaterThan(950);
+  });
+});
+
+/** @param noise the standard deviation of the logarithm of one server's speed */
+function simulate(runs: number, rounds: number, factor: number, noise: number) {
+  const random = new SeededRandom(`${rounds} ${noise}`);
+  const uniform = (): number => (random.integer(2 ** 30) + 1) / 2 ** 30;
+  const normal = (): number => Math.sqrt(-2 * Math.log(uniform())) * Math.cos(2 * Math.PI * uniform());
+  const speeds = (mean: number): number[] => Array.from({ length: rounds }, () => mean * Math.exp(noise * normal()));
+  return Array.from({ length: runs }, () => ratioOf(speeds(factor), speeds(1)));
+}

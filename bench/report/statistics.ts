@@ -1,22 +1,79 @@
-/** Summary statistics for a small number of rounds: the median, minimum and maximum. */
-import { median } from '#runtime/median.js';
+/**
+ * The statistic and the verdict behind every comparison: in the labs, in `npm run bench`, on the site and in the README.
+ *
+ * A figure is the geometric mean of its rounds. The quotient of two figures is then also the geometric mean of the
+ * ratios within the rounds, so bars and ratios always agree. How much those ratios scatter is the measured noise.
+ *
+ * The rounds must be independent, as those of `rounds.node.ts` are. A bias that repeats in every round looks like a result.
+ */
 
 export interface Spread {
-  readonly median: number;
+  readonly mean: number;
   readonly min: number;
   readonly max: number;
 }
 
+export interface Ratio {
+  readonly value: number;
+  /** The 99% confidence interval. Null for a single round, whose noise is unknown. */
+  readonly interval: readonly [low: number, high: number] | null;
+}
+
+export type Better = 'higher' | 'lower';
+
+/** For memory or a count, `faster` means less. */
+export type Verdict = 'faster' | 'slower' | 'no difference' | 'too noisy to tell';
+
+/** A difference must exceed this factor, which two builds of the same code can reach. */
+const MIN_DIFFERENCE = 1.05;
+/** There is no difference only if the interval rules out this factor. */
+const MAX_HIDDEN_DIFFERENCE = 1.2;
+
+/** The 99.5th percentile of Student's t distribution, for 1 to 10 degrees of freedom. */
+const T_QUANTILES = [63.66, 9.925, 5.841, 4.604, 4.032, 3.707, 3.499, 3.355, 3.25, 3.169];
+
+export const geometricMean = (values: readonly number[]): number => Math.exp(sum(values.map(Math.log)) / values.length);
+
 export function spreadOf(values: readonly number[]): Spread {
-  return { median: median(values), min: Math.min(...values), max: Math.max(...values) };
+  return { mean: geometricMean(values), min: Math.min(...values), max: Math.max(...values) };
 }
 
 /**
- * Returns the spread of the per-round ratios `ours / theirs`. The two values of a round are measured back to back, so
- * background load affects both.
+ * Estimates `ours / theirs` from one pair of values per round, with a paired t-test on their logarithms.
  * @throws {RangeError} if the numbers of rounds differ
  */
-export function ratioSpread(ours: readonly number[], theirs: readonly number[]): Spread {
+export function ratioOf(ours: readonly number[], theirs: readonly number[]): Ratio {
   if (ours.length !== theirs.length) throw new RangeError(`cannot compare ${ours.length} rounds with ${theirs.length}`);
-  return spreadOf(ours.map((value, round) => value / (theirs[round] as number)));
+  const ratios = ours.map((each, round) => each / (theirs[round] as number));
+  const value = geometricMean(ratios);
+  const degrees = ratios.length - 1;
+  if (degrees === 0) return { value, interval: null };
+  const variance = sum(ratios.map((ratio) => Math.log(ratio / value) ** 2)) / degrees;
+  // Beyond the table, the approximation errs by at most 2%, toward a wider interval.
+  const quantile = T_QUANTILES[degrees - 1] ?? 2.576 + 6 / degrees;
+  const error = Math.exp(quantile * Math.sqrt(variance / ratios.length));
+  return { value, interval: [value / error, value * error] };
 }
+
+export function verdictOf({ interval }: Ratio, better: Better = 'higher'): Verdict {
+  if (interval === null) return 'too noisy to tell';
+  const [low, high] = interval;
+  if (low > MIN_DIFFERENCE) return better === 'higher' ? 'faster' : 'slower';
+  if (high < 1 / MIN_DIFFERENCE) return better === 'higher' ? 'slower' : 'faster';
+  return low > 1 / MAX_HIDDEN_DIFFERENCE && high < MAX_HIDDEN_DIFFERENCE ? 'no difference' : 'too noisy to tell';
+}
+
+/** Whether the rounds show no winner. */
+export const isLevel = (verdict: Verdict): boolean => verdict !== 'faster' && verdict !== 'slower';
+
+/** `9.53 (8.82 to 10.6)`. */
+export function formatRatio({ value, interval }: Ratio, separator = ' to '): string {
+  return `${formatFactor(value)} (${interval?.map(formatFactor).join(separator) ?? 'one round'})`;
+}
+
+function formatFactor(factor: number): string {
+  if (factor < 0.1) return factor.toFixed(3);
+  return factor.toFixed(factor < 10 ? 2 : factor < 100 ? 1 : 0);
+}
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

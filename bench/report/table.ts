@@ -1,6 +1,6 @@
 /** Formats the numbers and ratios in the report's tables. */
-import type { TableOptions } from '#runtime/table.js';
-import { ratioSpread, type Spread } from './statistics.js';
+import { formatTable, type Row, type TableOptions } from '#runtime/table.js';
+import { formatRatio, isLevel, type Ratio, ratioOf, verdictOf } from './statistics.js';
 
 /** Labels are aligned left, and the numbers after them right. */
 export const ONE_LABEL: TableOptions = { align: ['left', 'right'] };
@@ -18,17 +18,24 @@ export function ratioCell<Result>(
   value: (result: Result) => number,
 ): string {
   if (index === 0) return '';
-  return formatSpread(ratioSpread(column(rounds, 0).map(value), column(rounds, index).map(value)));
+  return formatRatioCell(ratioOf(column(rounds, 0).map(value), column(rounds, index).map(value)));
 }
 
 export const column = <Result>(rounds: readonly (readonly Result[])[], index: number): Result[] =>
   rounds.map((round) => round[index] as Result);
 
-export function formatSpread({ median, min, max }: Spread): string {
-  return `${formatRatio(median)} (${formatRatio(min)}..${formatRatio(max)})`;
+/** A level ratio has its verdict on a second line, because the tables have no room for another column. */
+export function formatRatioCell(ratio: Ratio): string {
+  const verdict = verdictOf(ratio);
+  return `${formatRatio(ratio, '..')}${isLevel(verdict) && ratio.interval !== null ? `\n${verdict}` : ''}`;
 }
 
-const formatRatio = (ratio: number): string => (ratio < 10 ? ratio.toFixed(2) : ratio.toFixed(1));
+/** Like `formatTable`, for cells of one or two lines. */
+export function formatRatioTable(rows: readonly Row[], options: TableOptions): string[] {
+  const lineOf = (row: Row, index: number): string[] => row.map((cell) => String(cell).split('\n')[index] ?? '');
+  const lines = rows.flatMap((row) => [lineOf(row, 0), lineOf(row, 1)]).filter((line) => line.some(Boolean));
+  return formatTable(lines, options);
+}
 
 /** Three significant digits: `842`, `8.42k`, `84.2k`, `842k`, `1.35M`. */
 export function formatCount(value: number): string {

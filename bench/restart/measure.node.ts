@@ -14,6 +14,7 @@ import type { Progress } from '../interleave.node.js';
 import { type LoadCounters, type LoadSession, openLoadSession } from '../load/load-session.node.js';
 import { withTimeout } from '../load/timeout.node.js';
 import type { MeasurementSeries, RestartResult, Settings, WritePhase } from '../results.js';
+import { repeatRounds } from '../rounds.node.js';
 import { type StandaloneServer, startServer } from '../servers/bench-server.node.js';
 import { type Competitor, nameOf } from '../servers/competitors.node.js';
 import { setData, type Workload, workloads } from '../workloads.js';
@@ -33,26 +34,21 @@ export async function measureRestarts(
   settings: Pick<Settings, 'rounds'>,
   progress: Progress,
 ): Promise<MeasurementSeries<RestartResult>> {
-  const rounds: RestartResult[][] = [];
-  for (let round = 1; round <= settings.rounds; round++) {
-    const results: RestartResult[] = [];
-    for (const kind of kinds) {
-      const title = `restart: round ${round} of ${settings.rounds}, ${nameOf(kind)}`;
-      let server = await startServer(kind);
-      try {
-        const { answered, ...phases } = await loadAndKill(server, nodes, (text) => progress(`${title}: ${text}`));
-        progress(`${title}: killed; restarting`);
-        server = await server.restart();
-        await verifyRecovery(server.port, nodes, answered);
-        results.push({ nodes, restartSeconds: server.startUpMs / 1000, ...phases });
-      } catch (error) {
-        throw new Error(`${title}: ${(error as Error).message}\n${server.lastOutput()}`);
-      } finally {
-        await server.stop();
-      }
+  const rounds = await repeatRounds(settings.rounds, kinds, async (kind, round) => {
+    const title = `restart: round ${round} of ${settings.rounds}, ${nameOf(kind)}`;
+    let server = await startServer(kind);
+    try {
+      const { answered, ...phases } = await loadAndKill(server, nodes, (text) => progress(`${title}: ${text}`));
+      progress(`${title}: killed; restarting`);
+      server = await server.restart();
+      await verifyRecovery(server.port, nodes, answered);
+      return { nodes, restartSeconds: server.startUpMs / 1000, ...phases };
+    } catch (error) {
+      throw new Error(`${title}: ${(error as Error).message}\n${server.lastOutput()}`);
+    } finally {
+      await server.stop();
     }
-    rounds.push(results);
-  }
+  });
   return { name: `${nodes} nodes`, rounds };
 }
 

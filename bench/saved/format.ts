@@ -1,5 +1,4 @@
 /** Formats published results as text. The site's pages use this too, so it imports only types. */
-import type { Spread } from '../report/statistics.js';
 import type { PageRun, PageStep } from '../results.js';
 import type { Unit } from './metrics.js';
 
@@ -8,12 +7,6 @@ export const TRIAL_NOTE = 'This run was a trial with other settings than the ful
 /** Three significant digits: `479,000 ops/s`, `0.0871 ms`. */
 export const formatValue = (value: number, unit: Unit): string =>
   `${value.toLocaleString('en-US', { maximumSignificantDigits: 3 })} ${unit}`.trimEnd();
-
-/** `9.53 (8.82 to 10.6)`, or only the ratio if all rounds gave the same one. */
-export function formatRatioRange(ratio: Spread): string {
-  const median = formatRatio(ratio.median);
-  return ratio.min === ratio.max ? median : `${median} (${formatRatio(ratio.min)} to ${formatRatio(ratio.max)})`;
-}
 
 export const formatShare = (share: number): string => `${Math.round(100 * share)}%`;
 
@@ -36,5 +29,3 @@ export function formatMachine({ steps }: PageRun): string {
   const apache = apacheVersion === null ? '' : ` and Apache ZooKeeper ${apacheVersion} on Java ${java}`;
   return `${cores} cores (${cpu}) with Node.js ${node.replace(/^v/, '')}${apache}`;
 }
-
-const formatRatio = (ratio: number): string => (ratio < 0.1 ? ratio.toPrecision(2) : ratio.toFixed(ratio < 10 ? 2 : 1));

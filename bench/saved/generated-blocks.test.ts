@@ -18,11 +18,11 @@ const fanOut = sampleRun({
 
 test('the share of the ceiling is a share of its speed, for both throughput and time', () => {
   expect(block('standalone-throughput', get, fanOut).slice(1)).toEqual([
-    '| `get 10:16` | 2,000 | 1,000 | 2.00 | 25% | 500 | 1,000 | 0.50 |',
+    '| `get 10:16` | 2,000 | 1,000 | 2.00 (one round) | 25% | 500 | 1,000 | 0.50 (one round) |',
   ]);
   expect(block('watch-fan-out', get, fanOut)).toEqual([
     '| Scenario | Measurement | Zoowalk | Apache | Ratio to Apache | Ceiling | Share of ceiling |',
-    '| 50 watching sessions | Time to the last notification | 20 ms | 10 ms | 2.00 | 8 ms | 40% |',
+    '| 50 watching sessions | Time to the last notification | 20 ms | 10 ms | 2.00 (one round) | 8 ms | 40% |',
   ]);
 });
 
@@ -40,12 +40,25 @@ test('a failover that timed out is a lower bound', () => {
   expect(block('failover', sampleRun({ failover })).at(-1)).toContain('Apache did not recover');
 });
 
-test('the slower operations include every median throughput, p99 and time that is behind', () => {
-  const rounds = [50, 80, 125].map((ours) => [ours, 100]);
-  expect(block('slower', get, sampleRun({ loads: [sampleLoad('set 1:1', rounds)] }), fanOut).slice(1)).toEqual([
-    "- [`set 1:1`](bench/README.md#standalone-throughput): throughput is 0.80 (0.50 to 1.25) times Apache's.",
-    "- [`set 1:1`](bench/README.md#standalone-throughput): p99 latency is 1.25 (0.80 to 2.00) times Apache's.",
-    "- [50 watching sessions](bench/README.md#watch-fan-out): time to the last notification is 2.00 times Apache's.",
+const against100 = (name: string, ...speeds: number[]): BenchResults =>
+  sampleRun({
+    loads: [
+      sampleLoad(
+        name,
+        speeds.map((ours) => [ours, 100]),
+      ),
+    ],
+  });
+
+test('Zoowalk is behind only where the difference repeats', () => {
+  const level = [against100('set 10:1', 50, 80, 95), against100('set 10:16', 97, 97, 97), fanOut];
+  expect(block('slower', against100('set 1:1', 79, 80, 81), ...level).slice(1)).toEqual([
+    "- [`set 1:1`](bench/README.md#standalone-throughput): throughput is 0.80 (0.74 to 0.86) times Apache's.",
+    "- [`set 1:1`](bench/README.md#standalone-throughput): p99 latency is 1.25 (1.16 to 1.34) times Apache's.",
   ]);
-  expect(block('slower', get)).toEqual([expect.stringContaining('not behind')]);
+  expect(block('slower', ...level)).toEqual([expect.stringMatching(/^Of 4 comparisons, 4 are level.* behind in none/)]);
+});
+
+test('a table gives no value for a level ratio', () => {
+  expect(block('standalone-throughput', against100('set 1:1', 140, 220, 230))[1]).toContain('| level (0.40 to 9.27) |');
 });

@@ -1,9 +1,10 @@
 /** The figures in the project's README.md: a few headline results, and every result in which Zoowalk is slower. */
+import { isLevel } from '../report/statistics.js';
 import type { PageRun } from '../results.js';
-import { formatMachine, formatRatioRange, formatValue, TRIAL_NOTE } from './format.js';
+import { formatMachine, formatValue, TRIAL_NOTE } from './format.js';
 import { type Measurement, measurementsOf } from './measurements.js';
-import { APACHE, type Metric } from './metrics.js';
-import { formatMarkdownTable, sectionOf, titleOf } from './readme-tables.js';
+import { APACHE } from './metrics.js';
+import { formatComparison, formatMarkdownTable, sectionOf, titleOf } from './readme-tables.js';
 
 /** The ID of a measurement, and a title for its first metric. */
 const HEADLINES: readonly (readonly [RegExp, (name: string) => string])[] = [
@@ -20,34 +21,32 @@ export function formatHeadlines(run: PageRun): string {
     const measurement = measurements.find(({ id }) => pattern.test(id));
     const metric = measurement?.metrics[0];
     const apache = metric?.others.find(({ name }) => name === APACHE);
-    if (!measurement || !metric || !apache) throw new Error(`the run has no comparison for ${pattern}`);
-    const values = [metric.ours, apache.value].map(({ median }) => formatValue(median, metric.unit));
-    return [linkTo(measurement, title(measurement.name)), ...values];
+    if (!measurement || !metric || !apache?.comparison) throw new Error(`the run has no comparison for ${pattern}`);
+    const values = [metric.ours, apache.value].map(({ mean }) => formatValue(mean, metric.unit));
+    return [linkTo(measurement, title(measurement.name)), ...values, formatComparison(apache.comparison)];
   });
-  const table = formatMarkdownTable(['Measurement', 'Zoowalk', APACHE], rows);
+  const table = formatMarkdownTable(['Measurement', 'Zoowalk', APACHE, 'Ratio (99% confidence interval)'], rows);
   return `Measured on ${formatMachine(run)}.${run.isTrial ? ` ${TRIAL_NOTE}` : ''}\n\n${table}`;
 }
 
-/** The median decides, so that one lucky round does not take a result off the list. */
 export function formatSlowerOperations(measurements: readonly Measurement[]): string {
   const items = measurements.flatMap((measurement) =>
-    measurement.metrics.filter(isSpeed).flatMap(({ label, better, others }) =>
+    measurement.metrics.flatMap(({ label, others }) =>
       others.flatMap(({ name, comparison }) => {
-        if (comparison === null) return [];
-        const { ratio } = comparison;
-        if (better === 'higher' ? ratio.median >= 1 : ratio.median <= 1) return [];
+        if (comparison?.verdict !== 'slower') return [];
         const link = linkTo(measurement, titleOf(measurement));
-        return `- ${link}: ${label.toLowerCase()} is ${formatRatioRange(ratio)} times ${name}'s.`;
+        return `- ${link}: ${label.toLowerCase()} is ${formatComparison(comparison)} times ${name}'s.`;
       }),
     ),
   );
-  if (items.length === 0) return 'Zoowalk is not behind in any median throughput, time or p99 latency of that run.';
-  return `Zoowalk is behind in these throughputs, times and p99 latencies:\n\n${items.join('\n')}`;
+  const comparisons = measurements.flatMap(({ metrics }) =>
+    metrics.flatMap(({ others }) => others.flatMap(({ comparison }) => comparison ?? [])),
+  );
+  const repeated = comparisons.filter(({ ratio }) => ratio.interval !== null);
+  const level = repeated.filter(({ verdict }) => isLevel(verdict)).length;
+  const summary = `Of ${repeated.length} comparisons, ${level} are level: they show no difference, or are too noisy to tell.`;
+  return `${summary} Zoowalk is behind in ${items.length === 0 ? 'none.' : `these:\n\n${items.join('\n')}`}`;
 }
-
-/** Throughput, a time or p99 latency, as opposed to memory, a count or another percentile. */
-const isSpeed = ({ label, unit }: Metric): boolean =>
-  label.endsWith(' latency') ? label === 'p99 latency' : ['ops/s', 's', 'ms'].includes(unit);
 
 const linkTo = (measurement: Measurement, text: string): string =>
   `[${text}](bench/README.md#${sectionOf(measurement)})`;

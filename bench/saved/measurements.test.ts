@@ -23,13 +23,24 @@ test('ensembles, roles, TLS and a fixed rate have their own IDs', () => {
   ]);
 });
 
+test('a JVM that was still compiling in most rounds gets a note', () => {
+  const notesWith = (...compilerCores: number[]): unknown => {
+    const { name, rounds } = sampleLoad('set 1:1');
+    const compiling = rounds.map((round, i) =>
+      round.map((each, server) => ({ ...each, compilerCores: server * (compilerCores[i] ?? 0) })),
+    );
+    return measurementsOf(samplePage(sampleRun({ loads: [{ name, rounds: compiling }] })))[0]?.notes;
+  };
+  expect(notesWith(0.3, 0.01, 0.01)).toEqual([]);
+  expect(notesWith(0.3, 0.3, 0.01)).toEqual([expect.stringContaining('still compiling')]);
+});
+
 describe('verdicts on throughput and p99 latency', () => {
   test.each([
-    { verdict: 'ahead', ours: [110, 120, 130] },
-    { verdict: 'behind', ours: [70, 80, 90] },
-    { verdict: 'unclear', ours: [99, 150, 160] },
-    { verdict: 'unclear', ours: [100, 150, 160] },
-    { verdict: 'unrepeated', ours: [500] },
+    { verdict: 'faster', ours: [128, 130, 132] },
+    { verdict: 'slower', ours: [79, 80, 81] },
+    { verdict: 'no difference', ours: [99, 100, 101] },
+    { verdict: 'too noisy to tell', ours: [110, 150, 160] },
   ])('$ours against 100 ops/s is $verdict', ({ verdict, ours }) => {
     const rounds = ours.map((ops) => [ops, 100]);
     const [result] = measurementsOf(samplePage(sampleRun({ loads: [sampleLoad('get 1:1', rounds)] })));

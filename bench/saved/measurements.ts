@@ -1,6 +1,6 @@
 /** Turns the published run into measurements: an ID, metrics, and the command that repeats it. */
 import { formatLoad, isSustained, type Load, type LoadResult, parseLoad } from '../load/load-plan.js';
-import { hasBusyGenerator } from '../report/load-tables.js';
+import { hasBusyGenerator, hasColdJvm } from '../report/load-tables.js';
 import { type BenchResults, type MeasurementSeries, MIN_FAILOVER_MEMBERS, type PageRun } from '../results.js';
 import { formatTopology, isStandalone, parseTopologies, type Role, type Topology } from '../servers/topology.js';
 import {
@@ -47,6 +47,8 @@ type Draft = Pick<Measurement, 'id' | 'kind' | 'name' | 'metrics'> & Partial<Mea
 
 const SERVER_NAMES: Readonly<Record<string, string>> = { ours: 'Zoowalk', apache: APACHE, ceiling: CEILING };
 
+const COLD_JVM_NOTE = "Apache's JVM was still compiling in most rounds, so it may be faster than shown.";
+
 export function measurementsOf({ steps }: PageRun): Measurement[] {
   return steps.flatMap(({ args, results }) => {
     const servers = results.servers.map((server) => SERVER_NAMES[server] ?? server);
@@ -74,9 +76,12 @@ function loadMeasurement(results: BenchResults, servers: Lineup, series: Measure
     setup,
     name: `${workload} ${formatLoad(load)}`,
     metrics: (rate === null ? loadMetrics : rateMetrics)(servers, series),
-    notes: serversWhere(servers, series, (result) => rate !== null && !isSustained(result, rate)).map(
-      (server) => `${server} did not sustain the rate in every round, so its latency includes a growing backlog.`,
-    ),
+    notes: [
+      ...serversWhere(servers, series, (result) => rate !== null && !isSustained(result, rate)).map(
+        (server) => `${server} did not sustain the rate in every round, so its latency includes a growing backlog.`,
+      ),
+      ...(hasColdJvm(series) ? [COLD_JVM_NOTE] : []),
+    ],
   };
 }
 

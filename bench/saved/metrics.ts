@@ -1,7 +1,15 @@
 /** Summarizes the rounds of a measurement as metrics, each of which compares Zoowalk with the alternatives. */
 import type { LoadResult } from '../load/load-plan.js';
 import { PERCENTILES } from '../report/load-tables.js';
-import { ratioSpread, type Spread, spreadOf } from '../report/statistics.js';
+import {
+  type Better,
+  type Ratio,
+  ratioOf,
+  type Spread,
+  spreadOf,
+  type Verdict,
+  verdictOf,
+} from '../report/statistics.js';
 import { column } from '../report/table.js';
 import type { FootprintResult, LockResult, MeasurementSeries, RestartResult } from '../results.js';
 
@@ -10,11 +18,11 @@ export type Unit = 'ops/s' | 's' | 'ms' | 'MB' | 'bytes' | '';
 export interface Metric {
   readonly label: string;
   readonly unit: Unit;
-  readonly better: 'higher' | 'lower';
+  readonly better: Better;
   readonly ours: Spread;
   /** Empty if only Zoowalk was measured. */
   readonly others: readonly Alternative[];
-  /** Zoowalk's speed as a fraction of the ceiling server's, as the median of the rounds. Null if there is none. */
+  /** Zoowalk's speed as a fraction of the ceiling server's. Null if there is none. */
   readonly ceilingShare: number | null;
 }
 
@@ -26,10 +34,9 @@ export interface Alternative {
 }
 
 export interface Comparison {
-  /** Zoowalk's value divided by the alternative's, per round. */
-  readonly ratio: Spread;
-  /** `unclear` if the range of the ratio includes 1, and `unrepeated` if a single round gives no range. */
-  readonly verdict: 'ahead' | 'behind' | 'unclear' | 'unrepeated';
+  /** Zoowalk's value divided by the alternative's. */
+  readonly ratio: Ratio;
+  readonly verdict: Verdict;
 }
 
 /** The names of the servers in the order of a round, with Zoowalk first. */
@@ -96,8 +103,8 @@ export function serverMetric<Result>(
     comparison: name === CEILING ? null : compare(ours, samplesOf(name), better),
   }));
   const ceiling = names.includes(CEILING) ? samplesOf(CEILING) : null;
-  const share = ceiling && (better === 'higher' ? ratioSpread(ours, ceiling) : ratioSpread(ceiling, ours));
-  return { label, unit, better, ours: spreadOf(ours), others, ceilingShare: share?.median ?? null };
+  const share = ceiling && (better === 'higher' ? ratioOf(ours, ceiling) : ratioOf(ceiling, ours));
+  return { label, unit, better, ours: spreadOf(ours), others, ceilingShare: share?.value ?? null };
 }
 
 /** Adds Apache's live heap, because the JVM's resident memory also holds garbage. */
@@ -123,9 +130,7 @@ export function lockMetrics(rounds: readonly (readonly LockResult[])[]): Metric[
   ];
 }
 
-function compare(ours: Samples, theirs: Samples, better: Metric['better']): Comparison {
-  const ratio = ratioSpread(ours, theirs);
-  if (ours.length === 1) return { ratio, verdict: 'unrepeated' };
-  if (ratio.min <= 1 && ratio.max >= 1) return { ratio, verdict: 'unclear' };
-  return { ratio, verdict: ratio.min > 1 === (better === 'higher') ? 'ahead' : 'behind' };
+function compare(ours: Samples, theirs: Samples, better: Better): Comparison {
+  const ratio = ratioOf(ours, theirs);
+  return { ratio, verdict: verdictOf(ratio, better) };
 }

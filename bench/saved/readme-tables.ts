@@ -1,8 +1,9 @@
 /** Formats the result tables of bench/README.md, one per section. */
+import { formatRatio, isLevel } from '../report/statistics.js';
 import { formatTopology, isStandalone } from '../servers/topology.js';
-import { formatRatioRange, formatShare, formatValue } from './format.js';
+import { formatShare, formatValue } from './format.js';
 import type { Measurement } from './measurements.js';
-import { CEILING, type Metric } from './metrics.js';
+import { CEILING, type Comparison, type Metric } from './metrics.js';
 
 type Measurements = readonly [Measurement, ...Measurement[]];
 /** Cells by the titles of their columns. */
@@ -59,6 +60,12 @@ export const formatMarkdownTable = (header: readonly string[], rows: readonly (r
     ...rows.map((cells) => `| ${cells.join(' | ')} |`),
   ].join('\n');
 
+/** `1.80 (1.42 to 2.36)`, or `level (0.85 to 1.46)`, because the value of such a ratio is noise. */
+export function formatComparison({ ratio, verdict }: Comparison): string {
+  const text = formatRatio(ratio);
+  return isLevel(verdict) && ratio.interval !== null ? text.replace(/^\S+/, 'level') : text;
+}
+
 const markedTitleOf = (measurement: Measurement): string =>
   `${titleOf(measurement)}${measurement.setup?.isGeneratorBusy ? '†' : ''}`;
 
@@ -67,10 +74,10 @@ function loadRows(measurement: Measurement): Row[] {
   const row: Row = { [LOAD]: markedTitleOf(measurement) };
   for (const { unit, ours, others, ceilingShare } of measurement.metrics) {
     const [quantity, ratio] = unit === 'ops/s' ? [unit, 'Ratio'] : [`p99 ${unit}`, 'Ratio, p99'];
-    row[`Zoowalk, ${quantity}`] = formatValue(ours.median, '');
+    row[`Zoowalk, ${quantity}`] = formatValue(ours.mean, '');
     for (const { name, value, comparison } of others) {
-      if (name !== CEILING) row[`${name}, ${quantity}`] = formatValue(value.median, '');
-      if (comparison) row[ratio] = formatRatioRange(comparison.ratio);
+      if (name !== CEILING) row[`${name}, ${quantity}`] = formatValue(value.mean, '');
+      if (comparison) row[ratio] = formatComparison(comparison);
     }
     if (ceilingShare !== null) row['Share of ceiling'] = formatShare(ceilingShare);
   }
@@ -80,25 +87,25 @@ function loadRows(measurement: Measurement): Row[] {
 /** One row per server, and one column per percentile. */
 function rateRows(measurement: Measurement): Row[] {
   const latencies = measurement.metrics.filter(({ unit }) => unit === 'ms');
-  const rowOf = (server: string, medianOf: (metric: Metric) => number): Row => ({
+  const rowOf = (server: string, meanOf: (metric: Metric) => number): Row => ({
     [LOAD]: markedTitleOf(measurement),
     Server: server,
-    ...Object.fromEntries(latencies.map((metric) => [metric.label, formatValue(medianOf(metric), metric.unit)])),
+    ...Object.fromEntries(latencies.map((metric) => [metric.label, formatValue(meanOf(metric), metric.unit)])),
   });
   return [
-    rowOf('Zoowalk', ({ ours }) => ours.median),
+    rowOf('Zoowalk', ({ ours }) => ours.mean),
     ...(latencies[0]?.others ?? []).map(({ name }, i) =>
-      rowOf(name, ({ others }) => others[i]?.value.median ?? Number.NaN),
+      rowOf(name, ({ others }) => others[i]?.value.mean ?? Number.NaN),
     ),
   ];
 }
 
 function metricRows({ name: scenario, metrics }: Measurement): Row[] {
   return metrics.map(({ label, unit, ours, others, ceilingShare }) => {
-    const row: Row = { Scenario: scenario, Measurement: label, Zoowalk: formatValue(ours.median, unit) };
+    const row: Row = { Scenario: scenario, Measurement: label, Zoowalk: formatValue(ours.mean, unit) };
     for (const { name, value, comparison } of others) {
-      row[name] = formatValue(value.median, unit);
-      if (comparison) row[`Ratio to ${name}`] = formatRatioRange(comparison.ratio);
+      row[name] = formatValue(value.mean, unit);
+      if (comparison) row[`Ratio to ${name}`] = formatComparison(comparison);
     }
     if (ceilingShare !== null) row['Share of ceiling'] = formatShare(ceilingShare);
     return row;

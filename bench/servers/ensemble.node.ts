@@ -1,5 +1,6 @@
 /** Starts an ensemble of Zoowalk or Apache servers. */
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
+import { createScratchDir } from '../scratch-dir.node.js';
 import type { BenchServer } from './bench-server.node.js';
 import { type Competitor, nameOf, programOf } from './competitors.node.js';
 import type { TlsSetup } from './tls.node.js';
@@ -58,7 +59,13 @@ export function planEnsemble(
   config: Readonly<Record<string, string>> = {},
 ): Promise<EnsembleUnderTest> {
   const ids = Array.from({ length: voters + observers }, (_, index) => index + 1);
-  return EnsembleUnderTest.plan(ids.slice(0, voters), ids.slice(voters), { ...CONFIG, ...config });
+  return EnsembleUnderTest.plan(
+    ids.slice(0, voters),
+    ids.slice(voters),
+    { ...CONFIG, ...config },
+    [],
+    createScratchDir('ensemble'),
+  );
 }
 
 /** @returns the leader's ID, once all members are serving */

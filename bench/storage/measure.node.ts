@@ -10,9 +10,9 @@ import { join } from 'node:path';
 import { parseSnapshotName, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { pollUntil } from '#tests/harness/eventually.node.js';
 import { cpuSecondsOf, rssBytesOf } from '#tests/processes/process-stat.node.js';
-import { loadServer, type Progress, waitUntilIdle } from '../interleave.node.js';
-import type { Load } from '../load/load-plan.js';
+import { type LoadCase, loadServer, type Progress } from '../interleave.node.js';
 import type { MeasurementSeries, Settings, StorageResult } from '../results.js';
+import { repeatRounds, waitUntilIdle } from '../rounds.node.js';
 import { createScratchDir } from '../scratch-dir.node.js';
 import { type BenchServer, startServer } from '../servers/bench-server.node.js';
 import { type Competitor, nameOf } from '../servers/competitors.node.js';
@@ -21,7 +21,7 @@ import { measureTools } from './tools.node.js';
 
 /** Logged transactions after the snapshot, per node. For a million nodes this equals the default `snapCount`. */
 const LOGGED_TXNS_PER_NODE = 0.1;
-const LOAD: Load = { sessions: 10, outstanding: 16 };
+const WRITES: LoadCase = { workload: 'set', load: { sessions: 10, outstanding: 16 } };
 const FIRST_WARM_UP_MS = 5000;
 /**
  * The file name prefix of a snapshot that our server is still writing. A snapshot begun at startup must finish first.
@@ -41,15 +41,10 @@ export async function measureStorage(
   progress(`storage: writing a data directory with ${nodes} nodes`);
   const storedData = createScratchDir('stored');
   await writeSampleDataDir(storedData, { nodes, loggedTxns: Math.round(nodes * LOGGED_TXNS_PER_NODE) });
-  const rounds: StorageResult[][] = [];
-  for (let round = 1; round <= settings.rounds; round++) {
-    const results: StorageResult[] = [];
-    for (const kind of kinds) {
-      progress(`storage: round ${round} of ${settings.rounds}, ${nameOf(kind)}`);
-      results.push(await measureServer(kind, storedData, settings));
-    }
-    rounds.push(results);
-  }
+  const rounds = await repeatRounds(settings.rounds, kinds, (kind, round) => {
+    progress(`storage: round ${round} of ${settings.rounds}, ${nameOf(kind)}`);
+    return measureServer(kind, storedData, settings);
+  });
   return { name: `${nodes} nodes`, rounds };
 }
 
@@ -78,8 +73,8 @@ async function runWriteLoad(server: BenchServer, { warmUpSeconds, measuredSecond
   const isFinished = (): boolean => !listDataFiles(server).some((name) => name.startsWith(UNFINISHED_PREFIX));
   await pollUntil(isFinished, { timeoutMs: Number.POSITIVE_INFINITY });
   await waitUntilIdle(server.members.map(({ pid }) => pid));
-  await loadServer(server, 'set', LOAD, FIRST_WARM_UP_MS, 1000);
-  return loadServer(server, 'set', LOAD, warmUpSeconds * 1000, measuredSeconds * 1000);
+  await loadServer(server, WRITES, FIRST_WARM_UP_MS, 1000);
+  return loadServer(server, WRITES, warmUpSeconds * 1000, measuredSeconds * 1000);
 }
 
 const listDataFiles = ({ dataDir }: BenchServer): string[] => readdirSync(join(dataDir ?? '', VERSION_DIR));

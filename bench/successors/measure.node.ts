@@ -9,6 +9,7 @@ import { loadServer, type Progress } from '../interleave.node.js';
 import { parseLoad } from '../load/load-plan.js';
 import { sampleMemory, steadyRssBytes } from '../memory/measure.node.js';
 import type { Settings, SuccessorsResult } from '../results.js';
+import { repeatRounds } from '../rounds.node.js';
 import { startServer } from '../servers/bench-server.node.js';
 import { startEnsemble } from '../servers/ensemble.node.js';
 import { measureFailover } from '../servers/failover.node.js';
@@ -45,15 +46,10 @@ export async function measureSuccessors(settings: Settings, progress: Progress):
     [`Apache ZooKeeper ${apacheVersion()}`]: measureZooKeeper,
     [`etcd ${etcdVersion()}`]: measureEtcd,
   };
-  const rounds: (readonly number[])[][] = [];
-  for (let round = 1; round <= settings.rounds; round++) {
-    const results: (readonly number[])[] = [];
-    for (const [title, measure] of Object.entries(programs)) {
-      progress(`successors: round ${round} of ${settings.rounds}, ${title}`);
-      results.push(await measure(settings));
-    }
-    rounds.push(results);
-  }
+  const rounds = await repeatRounds(settings.rounds, Object.entries(programs), ([title, measure], round) => {
+    progress(`successors: round ${round} of ${settings.rounds}, ${title}`);
+    return measure(settings);
+  });
   const figures = successorRows.map((name, row) => ({
     name,
     rounds: rounds.map((results) => results.map((values) => values[row] ?? Number.NaN)),
@@ -65,7 +61,7 @@ async function measureZooKeeper({ measuredSeconds }: Settings): Promise<readonly
   const throughputs: number[] = [];
   const ensemble = await startEnsemble('apache', { voters: VOTERS, observers: 0 });
   for (const { workload, load } of LOADS) {
-    const result = await loadServer(ensemble, workload, parseLoad(load), WARM_UP_MS, measuredSeconds * 1000);
+    const result = await loadServer(ensemble, { workload, load: parseLoad(load) }, WARM_UP_MS, measuredSeconds * 1000);
     // An up-to-date read takes two operations: a sync and a read.
     throughputs.push(result.opsPerSecond / (workload === 'latest' ? 2 : 1));
   }

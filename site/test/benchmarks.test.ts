@@ -28,7 +28,7 @@ describeSite('the benchmarks page', (site) => {
           })),
         );
         for (const [index, { label, better, unit, ours, others }] of metrics.entries()) {
-          const values = [ours, ...others.map(({ value }) => value)].map(({ median }) => median);
+          const values = [ours, ...others.map(({ value }) => value)].map(({ mean }) => mean);
           const { caption, texts, widthsPx = [] } = figures[index] ?? {};
           expect(caption, id).toBe(`${label}, ${better} is better`);
           expect(texts, id).toEqual(values.map((value) => formatValue(value, unit)));
@@ -63,20 +63,22 @@ describeSite('the benchmarks page', (site) => {
       await chart.getByText('Commands').press('Enter');
       const text = await chart.innerText();
       expect(text).toContain('10 clients, each with 16 requests in flight');
-      expect(text).toContain('npm run bench set -- --vs apache --load 10:1,10:16 --members 3');
+      expect(text).toContain(current.find(({ id }) => id === 'set-10-16-on-3')?.command);
       expect(await page.locator('#set-10-16').innerText()).toMatch(/reaches \d+% of the ceiling/);
     });
   });
 
   test('the summary links to every comparison that Zoowalk does not win', async () => {
     await site.visit('/benchmarks', {}, async (page) => {
-      for (const [verdict, title, wording] of [
-        ['behind', 'Where Zoowalk is behind', /^Behind /],
-        ['unclear', 'Where there is no clear difference', /^No clear difference /],
+      for (const [verdicts, title, wording] of [
+        [/^slower/, 'Where Zoowalk is behind', /^Behind /],
+        [/^no difference|^too noisy/, 'Where Zoowalk is level', /^No difference |^Too noisy /],
       ] as const) {
         const idsOf = ({ id, metrics }: Measurement): string[] =>
           metrics.flatMap(({ others }) =>
-            others.filter(({ comparison }) => comparison?.verdict === verdict).map(() => id),
+            others
+              .filter(({ comparison }) => comparison?.ratio.interval && verdicts.test(comparison.verdict))
+              .map(() => id),
           );
         const ids = current.flatMap(idsOf);
         const links = page.locator('details', { hasText: title }).locator('a');

@@ -74,14 +74,16 @@ export class EnsembleUnderTest implements AsyncDisposable {
    * @param settings zoo.cfg overrides. With `reconfigEnabled=true`, each member keeps its zoo.cfg across restarts. With
    * `observerMasterPort`, on which all members listen, each gets its own loopback address
    * @param joiningIds members that are not yet in the others' configuration
+   * @param parentDirectory holds the members' files. Default: the system's temporary directory
    */
   static async plan(
     voters: readonly number[],
     observers: readonly number[] = [],
     settings: Readonly<Record<string, string>> = {},
     joiningIds: readonly number[] = [],
+    parentDirectory?: string,
   ): Promise<EnsembleUnderTest> {
-    const directory = createTempDirectory();
+    const directory = createTempDirectory(parentDirectory);
     const members: EnsembleMember[] = [];
     for (const id of [...voters, ...observers]) {
       members.push({

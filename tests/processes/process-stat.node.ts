@@ -1,5 +1,5 @@
 /** Reads processes' CPU time and memory from Linux's /proc. The results are null on systems without /proc. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 
 /** The kernel's unit of CPU time (USER_HZ), which is 100 on every Linux that Node supports. */
 const TICKS_PER_SECOND = 100;
@@ -9,6 +9,9 @@ const CHILDREN_TIME_FIELD = 13;
 
 /** Returns the processes' total user and system CPU time, across all threads. */
 export const cpuSecondsOf = (pids: readonly number[]): number | null => sumOf(pids, readCpuSeconds);
+
+/** Returns the CPU time of the threads that compile code in a JVM. It is 0 for any other process. */
+export const compilerSecondsOf = (pids: readonly number[]): number | null => sumOf(pids, readCompilerSeconds);
 
 /** Returns the CPU time of this process's children that have ended, including that of their own children. */
 export const endedChildrenCpuSeconds = (): number | null => readCpuSeconds(process.pid, CHILDREN_TIME_FIELD);
@@ -25,7 +28,19 @@ function sumOf(pids: readonly number[], read: (pid: number) => number | null): n
 
 function readCpuSeconds(pid: number, field: number = OWN_TIME_FIELD): number | null {
   const stat = readProc(`/proc/${pid}/stat`);
-  if (stat === null) return null;
+  return stat === null ? null : parseCpuSeconds(stat, field);
+}
+
+function readCompilerSeconds(pid: number): number | null {
+  const threads = `/proc/${pid}/task`;
+  if (!existsSync(threads)) return null;
+  return readdirSync(threads)
+    .map((id) => readProc(`${threads}/${id}/stat`) ?? '')
+    .filter((stat) => /\(C[12] Compiler/.test(stat))
+    .reduce((sum, stat) => sum + parseCpuSeconds(stat, OWN_TIME_FIELD), 0);
+}
+
+function parseCpuSeconds(stat: string, field: number): number {
   // The second field is the command name in parentheses and may contain spaces, so count from its end.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const [userTicks, systemTicks] = [Number(fields[field]), Number(fields[field + 1])];

@@ -11,9 +11,9 @@ const directories = new Set<string>();
 let removeExitHandler = (): void => {};
 
 /** @returns the directory's path, in the form that a `Disk` expects */
-export function createTempDirectory(): string {
+export function createTempDirectory(parent: string = tmpdir()): string {
   if (directories.size === 0) removeExitHandler = onExit(removeAll);
-  const directory = absolutePath(mkdtempSync(join(tmpdir(), 'zoowalk-')));
+  const directory = absolutePath(mkdtempSync(join(parent, 'zoowalk-')));
   directories.add(directory);
   return directory;
 }

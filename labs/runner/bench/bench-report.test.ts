@@ -17,16 +17,34 @@ const result: BenchResult = {
   ],
 };
 
-test('the report shows medians, and the range of the ratios within a round', () => {
-  expect(formatBenchReport(result, 'Lab 17', theme).split('\n').slice(3, 10)).toEqual([
+const withSpeeds = (yours: number[], reference: number[]): string =>
+  formatBenchReport(
+    {
+      ...result,
+      columns: [
+        { name: 'yours', rounds: rounds(yours, 1500) },
+        { name: 'reference', rounds: rounds(reference, 700) },
+      ],
+    },
+    'Lab 17',
+    theme,
+  );
+
+test('the ratio is that of the bars', () => {
+  expect(withSpeeds([2500, 5000, 10_000], [5000, 10_100, 19_802]).split('\n').slice(3, 10)).toEqual([
     '  On 3 servers: setData.',
     '',
     '  Implementation    Per second      Median  99th perc.',
     '  yours                  5,000      1.5 ms        6 ms  ###########',
     '  reference             10,000      700 us      2.8 ms  ######################',
     '',
-    '  Speed of yours / reference: 0.50 (0.40 to 0.90)',
+    '  Speed of yours / reference: 0.50 (0.47 to 0.53), slower',
   ]);
+});
+
+test('only a noisy result advises more rounds', () => {
+  expect(withSpeeds([4000, 5000, 9000], [9000, 9000, 9000])).toMatch(/too noisy to tell\n\n.*--rounds/);
+  expect(withSpeeds([8900, 9000, 9100], [9000, 9000, 9000])).toMatch(/no difference\n\n {2}Geometric/);
 });
 
 test('the production server is explained only if it has a row', () => {

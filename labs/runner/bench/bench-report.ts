@@ -1,6 +1,5 @@
 /** Formats the result of `npm run lab 17 bench`. */
-import { median } from '#runtime/median.js';
-import { ratioSpread } from '../../../bench/report/statistics.js';
+import { formatRatio, geometricMean, ratioOf, verdictOf } from '../../../bench/report/statistics.js';
 import { type Theme, wrap } from '../report/theme.js';
 import type { Measurement } from './measurement.js';
 
@@ -20,6 +19,7 @@ export const PRODUCTION = 'production';
 const NAME_WIDTH = 16;
 const CELL_WIDTH = 12;
 const PRODUCTION_NOTE = `Yours and the reference solution run in the same host. The row "${PRODUCTION}" is Zoowalk's own server, which has a different design.`;
+const NOISE_NOTE = 'To narrow the interval, close other programs, or add -- --rounds 20.';
 
 export function formatBenchReport(result: BenchResult, title: string, theme: Theme): string {
   const { columns, isSingleShot, servers } = result;
@@ -28,20 +28,22 @@ export function formatBenchReport(result: BenchResult, title: string, theme: The
   const row = (name: string, cells: readonly string[]): string =>
     `  ${name.padEnd(NAME_WIDTH)}${cells.map((cell) => cell.padStart(CELL_WIDTH)).join('')}`;
   const speedsOf = (rounds: readonly Measurement[] = []): number[] => rounds.map(({ opsPerSecond }) => opsPerSecond);
-  const fastest = Math.max(...columns.map(({ rounds }) => median(speedsOf(rounds))));
+  const fastest = Math.max(...columns.map(({ rounds }) => geometricMean(speedsOf(rounds))));
   const barWidth = Math.min(24, theme.terminal.width - NAME_WIDTH - 3 * CELL_WIDTH - 6);
   const lines = columns.map(({ name, rounds }) => {
     const [speed, p50Us, p99Us] = (['opsPerSecond', 'p50Us', 'p99Us'] as const).map((key) =>
-      median(rounds.map((each) => each[key])),
+      geometricMean(rounds.map((each) => each[key])),
     ) as [number, number, number];
     if (isSingleShot) return row(name, [formatLatency(p50Us)]);
     const bar = (theme.terminal.hasUnicode ? '█' : '#').repeat(Math.max(0, Math.round((barWidth * speed) / fastest)));
     return `${row(name, [Math.round(speed).toLocaleString('en-US'), formatLatency(p50Us), formatLatency(p99Us)])}  ${theme.name(bar)}`;
   });
-  const ratios = others.map(({ name, rounds }) => {
-    const ratio = ratioSpread(speedsOf(yours?.rounds), speedsOf(rounds));
-    return `  Speed of yours / ${name}: ${theme.bold(ratio.median.toFixed(2))} (${ratio.min.toFixed(2)} to ${ratio.max.toFixed(2)})`;
+  const verdicts = others.map(({ name, rounds }) => {
+    const ratio = ratioOf(speedsOf(yours?.rounds), speedsOf(rounds));
+    const verdict = verdictOf(ratio);
+    return { verdict, line: `  Speed of yours / ${name}: ${formatRatio(ratio)}, ${theme.bold(verdict)}` };
   });
+  const isNoisy = verdicts.some(({ verdict }) => verdict === 'too noisy to tell');
   const count = yours?.rounds.length ?? 0;
   return [
     '',
@@ -52,11 +54,12 @@ export function formatBenchReport(result: BenchResult, title: string, theme: The
     theme.bold(row('Implementation', isSingleShot ? ['Time'] : ['Per second', 'Median', '99th perc.'])),
     ...lines,
     '',
-    ...ratios,
+    ...verdicts.map(({ line }) => line),
     '',
+    ...(isNoisy ? [...wrapped(NOISE_NOTE), ''] : []),
     ...(columns.some(({ name }) => name === PRODUCTION) ? [...wrapped(PRODUCTION_NOTE), ''] : []),
     ...wrapped(
-      `Medians of ${count} ${count === 1 ? 'round' : 'rounds'}, with the range of the ratios. The figures depend on this machine and earn no points.`,
+      `Geometric means of ${count} ${count === 1 ? 'round' : 'rounds'}, with the 99% confidence interval of each ratio. The figures depend on this machine and earn no points.`,
     ).map(theme.dim),
     '',
   ].join('\n');

@@ -1,10 +1,14 @@
-/** Runs a client workload in a closed loop, and prints its `Measurement`: `client-driver NAME PORT MILLISECONDS`. */
+/**
+ * Runs a client workload in a closed loop: `client-driver NAME PORT`. Each line of input is a duration in milliseconds,
+ * which it answers with a `Measurement`, or `stop`.
+ */
+import { createInterface } from 'node:readline';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type ClientWorkloadName, clientWorkloads, type Operation } from './client-workloads.js';
 import { Stopwatch } from './measurement.js';
 
-const [name, port, durationMs] = process.argv.slice(2);
+const [name, port] = process.argv.slice(2);
 const clients: ZooKeeper[] = [];
 
 async function openClient(): Promise<ZooKeeper> {
@@ -30,8 +34,9 @@ async function runFor(operations: readonly Operation[], limitMs: number): Promis
 
 const root = await (await openClient()).create(`/bench-${process.pid}`);
 const operations = await clientWorkloads[name as ClientWorkloadName](openClient, root);
-// Warms up this process, which is new in every round.
-await runFor(operations, Number(durationMs) / 2);
-console.log(await runFor(operations, Number(durationMs)));
+for await (const line of createInterface(process.stdin)) {
+  if (line === 'stop') break;
+  console.log(await runFor(operations, Number(line)));
+}
 await Promise.allSettled(clients.map((client) => client.close()));
-process.exit(0);
+process.stdout.write('stopped\n', () => process.exit(0));

@@ -1,8 +1,6 @@
 /** For each lab, the workload that spends its time in the lab's file. */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
-import { runLoad } from '../../../bench/load/run-load.node.js';
+import { runLoad } from '../../../bench/load/load-generator.node.js';
 import { timeFailover } from '../../../bench/servers/failover.node.js';
 import { workloads } from '../../../bench/workloads.js';
 import type { ClientWorkloadName } from './client-workloads.js';
@@ -15,13 +13,14 @@ export interface LabWorkload {
   readonly deployment: Deployment;
   /** Whether a round is a single operation, so that it has a latency but no throughput. */
   readonly isSingleShot?: true;
+  /** Whether the learner's file runs in the client. */
+  readonly isOnClient?: true;
   run(contender: Contender, durationMs: number): Promise<Measurement>;
 }
 
 const STANDALONE: Deployment = { voters: 1 };
 const ENSEMBLE: Deployment = { voters: 3 };
 const LOAD = { sessions: 10, outstanding: 16 };
-const DRIVER_GRACE_MS = 60_000;
 const MISSED_WRITES = 10_000;
 
 /** One of the workloads of `npm run bench`. */
@@ -36,10 +35,7 @@ function load(
     deployment,
     async run(contender, measuredMs) {
       const ports = [contender.portOf(await contender.find(role))];
-      const result = await runLoad({ ...LOAD, workload, ports, serverPids: [], warmUpMs: measuredMs / 4, measuredMs });
-      const errors = Object.entries(result.errors).map(([name, count]) => `${count} × ${name}`);
-      if (errors.length > 0) throw new Error(`the server returned errors: ${errors.join(', ')}`);
-      return result;
+      return runLoad({ ...LOAD, workload, ports, warmUpMs: measuredMs / 5, measuredMs });
     },
   };
 }
@@ -48,14 +44,8 @@ function client(name: ClientWorkloadName, summary: string, deployment = STANDALO
   return {
     summary,
     deployment,
-    async run(contender, durationMs) {
-      const args = [...contender.driver, name, `${contender.portOf(await contender.find('leader'))}`, `${durationMs}`];
-      const { stdout } = await promisify(execFile)(process.execPath, args, {
-        timeout: 2 * durationMs + DRIVER_GRACE_MS,
-      });
-      // The learner's file may print too.
-      return JSON.parse(stdout.trim().split('\n').at(-1) ?? '') as Measurement;
-    },
+    isOnClient: true,
+    run: (contender, durationMs) => contender.runClient(name, durationMs),
   };
 }
 
@@ -129,6 +119,7 @@ export const LAB_WORKLOADS: Readonly<Record<string, LabWorkload>> = {
   '04': load('children'),
   '05': load('children'),
   '06': load('get'),
+  '07': load('set'),
   '08': failover,
   '09': load('churn'),
   '10': client('pipeline', 'getData, with 100 requests outstanding on one connection'),

@@ -19,7 +19,7 @@ const FLAG_VALUES: Readonly<Record<string, { readonly pattern: RegExp; readonly 
   without: { pattern: /^\d+(?:,\d+)*$/, example: '04,09' },
   lab: { pattern: /^\d+$/, example: '11' },
   seeds: { pattern: /[./\\]/, example: 'FILE' },
-  vs: { pattern: /^apache$/, example: 'apache' },
+  vs: { pattern: /^(?:apache|none)$/, example: 'apache' },
   rounds: { pattern: /^\d+$/, example: '5' },
   seconds: { pattern: /^[\d.]+$/, example: '5' },
   out: { pattern: /[./\\]/, example: 'DIR' },
@@ -38,7 +38,19 @@ export const GLOBAL_COMMANDS: ReadonlySet<string> = new Set([
   'help',
 ]);
 /** Flags that require a lab number. */
-const LAB_FLAGS = new Set(['check', 'seed', 'step', 'with', 'whole', 'all', 'spoil', 'vs', 'rounds', 'seconds']);
+const LAB_FLAGS = new Set([
+  'check',
+  'seed',
+  'step',
+  'with',
+  'whole',
+  'all',
+  'spoil',
+  'vs',
+  'rounds',
+  'seconds',
+  'profile',
+]);
 
 /**
  * @param flags this program's flags: `json`, `check`

@@ -195,9 +195,19 @@ export function createProgram(labs: readonly Lab[]): Command {
     });
   addCommand('bench', "compare a real server that runs your file with the reference's")
     .argument('<lab>', 'the lab number', parseLab)
-    .addOption(new Option('--vs <server>', 'also measure this server').choices(['apache']))
-    .option('--rounds <count>', 'how often to measure each', numberBetween(1, 100, { isInteger: true }), 3)
-    .option('--seconds <seconds>', 'the length of a round', numberBetween(0.1, 600), 2)
+    .addOption(
+      new Option('--vs <server>', 'also measure this server; lab 7 adds Apache if it is installed').choices([
+        'apache',
+        'none',
+      ]),
+    )
+    .option(
+      '--rounds <count>',
+      'how often to measure each (default: for about a minute)',
+      numberBetween(1, 100, { isInteger: true }),
+    )
+    .option('--seconds <seconds>', 'the length of a round (default: 1) or a profile (5)', numberBetween(0.1, 600))
+    .addOption(new Option('--profile', 'show where your server spends its time instead').conflicts(['vs', 'rounds']))
     .option('--json', 'print every round as JSON')
     .action(async (lab, options) => {
       // Imported lazily, like the finale.

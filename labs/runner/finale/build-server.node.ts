@@ -21,16 +21,18 @@ export interface ServerBuild extends Disposable {
   readonly client: readonly string[];
   /** The Node.js arguments that run client-driver.node.ts. */
   readonly benchDriver: readonly string[];
+  /** The path of the bundled profiler.node.ts. */
+  readonly profiler: string;
 }
 
 /**
- * @param answers `reference` builds the same server as for the learner's files, but with the reference solutions
+ * @param answers builds the same server as for the learner's files, but with the reference solutions or the starters
  * @throws {LabError} (as a rejection) if the build fails; the message names the responsible file
  */
 export async function buildServer(
   workspace: Workspace,
   labs: readonly Lab[],
-  answers: 'learner' | 'reference' = 'learner',
+  answers: 'learner' | 'reference' | 'starter' = 'learner',
 ): Promise<ServerBuild> {
   // Mirror the package layout, because the command reads its version from package.json.
   const dir = createTempDirectory();
@@ -39,12 +41,13 @@ export async function buildServer(
     copyFileSync(workspace.path('package.json'), join(dir, 'package.json'));
     const compiler = labs.find(({ number }) => number === COMPILER_LAB);
     const plugins = compiler === undefined ? [] : [recordsPlugin(await compileRecords(workspace, compiler, dir))];
-    if (answers === 'reference') plugins.push(referencePlugin(workspace, labs));
+    if (answers !== 'learner') plugins.push(answersPlugin(labs, (lab) => workspace[`${answers}File`](lab)));
     await build({
       input: {
         zoowalk: workspace.path('chapters/zoowalk.node.ts'),
         client: workspace.path('labs/runner/finale/learner-client.node.ts'),
         driver: workspace.path('labs/runner/bench/client-driver.node.ts'),
+        profiler: workspace.path('labs/runner/bench/profiler.node.ts'),
       },
       cwd: workspace.root,
       platform: 'node',
@@ -64,6 +67,7 @@ export async function buildServer(
     program: nodeArgs('zoowalk'),
     client: nodeArgs('client'),
     benchDriver: nodeArgs('driver'),
+    profiler: join(dir, 'dist', 'profiler.js'),
     [Symbol.dispose]: dispose,
   };
 }
@@ -93,11 +97,11 @@ const recordsPlugin = (dir: string): Plugin => ({
   },
 });
 
-const referencePlugin = (workspace: Workspace, labs: readonly Lab[]): Plugin => ({
-  name: 'reference',
+const answersPlugin = (labs: readonly Lab[], fileOf: (lab: Lab) => string): Plugin => ({
+  name: 'answers',
   resolveId(specifier) {
     const lab = labs.find((each) => each.specifier === specifier);
-    return lab === undefined ? null : workspace.referenceFile(lab);
+    return lab === undefined ? null : fileOf(lab);
   },
 });
 

@@ -14,13 +14,16 @@ export function HowToRead(): ReactNode {
           completed operations per second (ops/s), and <b>p99 latency</b> is the time within which 99% of them complete.
         </li>
         <li>
-          A bar shows the median of several rounds, and the thin line across its end spans the lowest to the highest
-          round. Each group of bars starts at zero and has its own scale.
+          A bar shows the geometric mean of several rounds, and the thin line across its end spans the lowest to the
+          highest round. Each group of bars starts at zero and has its own scale.
         </li>
         <li>
-          The <b>ratio</b> is Zoowalk's figure divided by the other one. It is computed for each round and given as the
-          median, with the range in parentheses, so it can differ from the quotient of the two bars. If the range
-          includes 1, there is no clear difference.
+          The <b>ratio</b> is Zoowalk's bar divided by the other one. Its 99% confidence interval, in parentheses, comes
+          from how much the ratio varies between rounds.
+        </li>
+        <li>
+          Zoowalk is ahead or behind only if the whole interval is more than 5% from 1. Any other result is <b>level</b>
+          : it shows no difference if the interval also rules out a factor of 1.2, and is otherwise too noisy to tell.
         </li>
         <li>
           The <b>ceiling</b> is a Node.js server that only splits frames, fsyncs writes and sends canned replies. It
@@ -39,9 +42,9 @@ export function Method(): ReactNode {
       </Heading>
       <p>
         Zoowalk and Apache ZooKeeper use the same configuration and the same disk, and both fsync every write before
-        they acknowledge it. A newly started server first warms up under load. Each round then applies the same load to
-        one server and to the other, after a further warm-up, so background activity affects both about equally. A
-        single error reply fails the run. The results have these limits:
+        they acknowledge it. Each round starts new servers and warms them up under load, Apache's until its JIT compiler
+        has finished. The servers then take short turns under the same load, so background activity affects them about
+        equally. A single error reply fails the run. The results have these limits:
       </p>
       <ul>
         <li>
@@ -50,11 +53,7 @@ export function Method(): ReactNode {
           probably favor Apache's server.
         </li>
         <li>
-          <b>Short warm-ups favor Zoowalk.</b> The JVM keeps getting faster after the warm-up that it gets here.
-        </li>
-        <li>
-          <b>Short runs hide deferred work,</b> such as snapshots and garbage collections. The range of a few rounds is
-          only a rough measure of the noise.
+          <b>Short runs hide deferred work,</b> such as snapshots and garbage collections.
         </li>
         <li>
           <b>Latency under load mostly reflects queuing.</b> A client sends its next request as soon as it gets a reply,
@@ -68,7 +67,8 @@ export function Method(): ReactNode {
           persist data on fsync.
         </li>
         <li>
-          <b>The speed of the machine varies during a run.</b> Compare figures only within a row.
+          <b>The speed of the machine varies during a run.</b> Compare figures only within a row. An interval covers the
+          noise of this machine, not the differences between machines.
         </li>
       </ul>
       <p>

@@ -1,7 +1,7 @@
 /** Draws one metric as horizontal bars from zero. The bars only repeat the text, so a screen reader loses nothing. */
 import type { CSSProperties, ReactNode } from 'react';
-import type { Spread } from '../../../../bench/report/statistics';
-import { formatRatioRange, formatShare, formatValue } from '../../../../bench/saved/format';
+import { formatRatio, type Spread } from '../../../../bench/report/statistics';
+import { formatShare, formatValue } from '../../../../bench/saved/format';
 import type { Alternative, Comparison, Metric, Unit } from '../../../../bench/saved/metrics';
 import styles from './benchmarks.module.css';
 
@@ -36,9 +36,9 @@ interface BarProps {
   readonly scaleMax: number;
 }
 
-function Bar({ name, value: { median, min, max }, unit, scaleMax }: BarProps): ReactNode {
+function Bar({ name, value: { mean, min, max }, unit, scaleMax }: BarProps): ReactNode {
   const percent = (amount: number): string => `${((100 * amount) / scaleMax).toFixed(1)}%`;
-  const lengths = { '--median': percent(median), '--min': percent(min), '--max': percent(max) } as CSSProperties;
+  const lengths = { '--mean': percent(mean), '--min': percent(min), '--max': percent(max) } as CSSProperties;
   const range = min === max ? undefined : `rounds from ${formatValue(min, '')} to ${formatValue(max, unit)}`;
   return (
     <div data-ours={name === 'Zoowalk' || undefined}>
@@ -48,7 +48,7 @@ function Bar({ name, value: { median, min, max }, unit, scaleMax }: BarProps): R
           <span className={styles.bar} data-bar />
           {range && <span className={styles.range} />}
         </span>
-        <span className={styles.value}>{formatValue(median, unit)}</span>
+        <span className={styles.value}>{formatValue(mean, unit)}</span>
         {range && <span className={styles.spoken}>, {range}</span>}
       </dd>
     </div>
@@ -57,16 +57,17 @@ function Bar({ name, value: { median, min, max }, unit, scaleMax }: BarProps): R
 
 function Verdict({ other: { name, comparison } }: { readonly other: Alternative }): ReactNode {
   if (comparison === null) return null;
+  const { ratio, verdict } = comparison;
   const verdicts: Record<Comparison['verdict'], string> = {
-    ahead: `Ahead of ${name}`,
-    behind: `Behind ${name}`,
-    unclear: `No clear difference from ${name}`,
-    unrepeated: 'Measured only once',
+    faster: `Ahead of ${name}`,
+    slower: `Behind ${name}`,
+    'no difference': `No difference from ${name}`,
+    'too noisy to tell': `Too noisy to tell from ${name}`,
   };
   return (
-    <p data-verdict={comparison.verdict}>
-      <b>{verdicts[comparison.verdict]}</b>:{' '}
-      <span className={styles.ratio}>ratio {formatRatioRange(comparison.ratio)}</span>
+    <p data-verdict={ratio.interval && verdict}>
+      <b>{ratio.interval === null ? 'Measured only once' : verdicts[verdict]}</b>:{' '}
+      <span className={styles.ratio}>ratio {formatRatio(ratio)}</span>
     </p>
   );
 }

@@ -2,7 +2,7 @@
 import Link from '@docusaurus/Link';
 import Heading from '@theme/Heading';
 import type { ReactNode } from 'react';
-import { formatRatioRange } from '../../../../bench/saved/format';
+import { formatRatio, isLevel } from '../../../../bench/report/statistics';
 import type { Comparison } from '../../../../bench/saved/metrics';
 import type { Chart } from '../../../plugins/benchmarks';
 import styles from './benchmarks.module.css';
@@ -16,10 +16,11 @@ interface Finding {
 }
 
 export default function Summary({ charts }: { readonly charts: readonly Chart[] }): ReactNode {
-  const findings = charts.flatMap(findingsOf).filter(({ comparison }) => comparison.verdict !== 'unrepeated');
+  const findings = charts.flatMap(findingsOf).filter(({ comparison }) => comparison.ratio.interval !== null);
   const withVerdict = (verdict: Comparison['verdict']): Finding[] =>
     findings.filter(({ comparison }) => comparison.verdict === verdict);
-  const [ahead, behind, unclear] = [withVerdict('ahead'), withVerdict('behind'), withVerdict('unclear')];
+  const [ahead, behind] = [withVerdict('faster'), withVerdict('slower')];
+  const level = findings.filter(({ comparison }) => isLevel(comparison.verdict));
   return (
     <section aria-labelledby="summary">
       <Heading as="h2" id="summary">
@@ -27,10 +28,10 @@ export default function Summary({ charts }: { readonly charts: readonly Chart[] 
       </Heading>
       <p>
         Of the {findings.length} comparisons that ran for several rounds, Zoowalk is ahead in {ahead.length} and behind
-        in {behind.length}, and {unclear.length} show no clear difference.
+        in {behind.length}, and {level.length} are level: they show no difference, or are too noisy to tell.
       </p>
       <FindingList title="Where Zoowalk is behind" findings={behind} isOpen />
-      <FindingList title="Where there is no clear difference" findings={unclear} isOpen={false} />
+      <FindingList title="Where Zoowalk is level" findings={level} isOpen={false} />
     </section>
   );
 }
@@ -51,7 +52,7 @@ function FindingList({ title, findings, isOpen }: ListProps): ReactNode {
           <li key={`${rowId} ${metric} ${alternative}`}>
             <Link to={`#${rowId}`}>{scenario}</Link>{' '}
             <span>
-              {metric}: {formatRatioRange(comparison.ratio)} times {alternative}'s
+              {metric}: {formatRatio(comparison.ratio)} times {alternative}'s
             </span>
           </li>
         ))}
