@@ -167,13 +167,13 @@ async function runFixedCount(
   await counts.measure(() => withTimeout(FIXED_COUNT_TIMEOUT_MS, 'the load to finish', Promise.all(startLoops())));
 }
 
-/** Enough requests for about one second. */
+/** Enough requests for a turn of about a quarter of a second. */
 function fixedRequestCount({ sessions, outstanding }: LoadPlan): number {
-  return Math.min(MAX_FIXED_REQUESTS, Math.max(MIN_FIXED_REQUESTS, 1000 * sessions * outstanding));
+  return Math.min(MAX_FIXED_REQUESTS, Math.max(MIN_FIXED_REQUESTS, 250 * sessions * outstanding));
 }
 
-const MIN_FIXED_REQUESTS = 4000;
-const MAX_FIXED_REQUESTS = 160_000;
+const MIN_FIXED_REQUESTS = 1000;
+const MAX_FIXED_REQUESTS = 40_000;
 const FIXED_COUNT_TIMEOUT_MS = 60_000;
 
 const targetOf = ({ ports, caCert }: LoadPlan, session: number): Target => ({

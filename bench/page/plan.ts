@@ -22,7 +22,8 @@ const STEPS: readonly string[] = [
   'fanout -- --vs apache,ceiling --watchers 1000,10000 --rounds 5',
   `${STANDALONE_LOADS} -- --vs apache,ceiling ${STANDALONE}`,
   `get set -- --vs apache --tls --load 10:16 ${STANDALONE}`,
-  `get set -- --vs apache --rate 10000 ${STANDALONE}`,
+  // Longer turns, so that a short pause at the end of one does not count as a missed rate.
+  'get set -- --vs apache --rate 10000 --rounds 5 --seconds 2 --warm-up 0.2 --first-warm-up 1',
   `set:10:1 set:10:16 set:1:1:leader set:1:1:follower -- --vs apache ${ENSEMBLE}`,
   'failover -- --vs apache --rounds 5',
   'lock -- --waiters 1000 --rounds 5',

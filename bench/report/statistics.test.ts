@@ -40,6 +40,10 @@ describe('ratioOf', () => {
     expect(misses).toBeLessThan(130);
   });
 
+  test('two rounds that disagree give a very wide interval, which still fits a table', () => {
+    expect(formatRatio(ratioOf([100, 400], [100, 100]))).toBe('2.00 (0.000 to 999+)');
+  });
+
   test('rejects different numbers of rounds', () => {
     expect(() => ratioOf([1, 2], [1])).toThrow('cannot compare 2 rounds with 1');
   });

@@ -72,6 +72,7 @@ export function formatRatio({ value, interval }: Ratio, separator = ' to '): str
 }
 
 function formatFactor(factor: number): string {
+  if (factor > 999) return '999+';
   if (factor < 0.1) return factor.toFixed(3);
   return factor.toFixed(factor < 10 ? 2 : factor < 100 ? 1 : 0);
 }

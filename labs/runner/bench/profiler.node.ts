@@ -6,7 +6,7 @@
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { Session } from 'node:inspector';
 
-const POLL_INTERVAL_MS = 50;
+const POLL_INTERVAL_MS = 200;
 
 const beside = (name: string): URL => new URL(name, import.meta.url);
 const pending = beside(`${process.pid}.started`);
