@@ -37,6 +37,7 @@ export const COMMAND_FLAGS = [
   'vs',
   'rounds',
   'seconds',
+  'profile',
   'uncapped',
   'port',
 ];
