@@ -29,16 +29,20 @@ describe('ratioOf', () => {
     expect(ratioOf(ours, theirs).value).toBeCloseTo(geometricMean(ours) / geometricMean(theirs));
   });
 
-  test('ignores a change of speed that affects both sides of a round', () => {
-    expect(formatRatio(ratioOf([130, 1300, 13], [100, 1000, 10]))).toBe('1.30 (1.30 to 1.30)');
+  test('a change of speed that affects both sides of a round counts for less than one that affects only one', () => {
+    const ours = [130, 156, 130, 156, 130, 156];
+    expect(formatRatio(ratioOf(ours, [100, 120, 100, 120, 100, 120]))).toBe('1.30 (1.16 to 1.46)');
+    expect(formatRatio(ratioOf(ours, [120, 100, 120, 100, 120, 100]))).toBe('1.30 (0.94 to 1.81)');
   });
 
-  test.each([2, 3, 6, 11, 12, 30])('the interval of %d rounds misses the true ratio once in a hundred', (rounds) => {
-    const intervals = simulate(10_000, rounds, 1, 0.1).map(({ interval }) => interval ?? [1, 1]);
-    const misses = intervals.filter(([low, high]) => low > 1 || high < 1).length;
-    expect(misses).toBeGreaterThan(70);
-    expect(misses).toBeLessThan(130);
-  });
+  test.each([2, 3, 6, 11, 12, 30])(
+    'the interval of %d rounds misses the true ratio at most once in a hundred',
+    (rounds) => {
+      const intervals = simulate(10_000, rounds, 1, 0.1).map(({ interval }) => interval ?? [1, 1]);
+      const misses = intervals.filter(([low, high]) => low > 1 || high < 1).length;
+      expect(misses).toBeLessThan(130);
+    },
+  );
 
   test('two rounds that disagree give a very wide interval, which still fits a table', () => {
     expect(formatRatio(ratioOf([100, 400], [100, 100]))).toBe('2.00 (0.000 to 999+)');
@@ -70,6 +74,15 @@ describe('verdictOf', () => {
   ])('identical servers with a noise of $noise are level', ({ noise, maxPerThousand }) => {
     const differences = simulate(5000, 6, 1, noise).filter((ratio) => !isLevel(verdictOf(ratio)));
     expect(differences.length / 5).toBeLessThanOrEqual(maxPerThousand);
+  });
+
+  // Writes per second in `npm run lab 17 bench`, with a copy of the reference on an overloaded machine.
+  test.each([
+    { yours: [4279, 4837, 8425, 7934], reference: [7691, 8810, 13630, 13469] },
+    { yours: [265, 81, 615, 1100, 6684, 184], reference: [1344, 620, 724, 2762, 6346, 3572] },
+    { yours: [1003, 628, 490, 576, 909, 510], reference: [353, 89, 79, 393, 707, 473] },
+  ])('the recorded rounds $yours of identical servers are too noisy to tell', ({ yours, reference }) => {
+    expect(verdictOf(ratioOf(yours, reference))).toBe('too noisy to tell');
   });
 
   test('eight rounds on a quiet machine find a factor of 1.3', () => {

@@ -15,7 +15,7 @@ export interface Spread {
 
 export interface Ratio {
   readonly value: number;
-  /** The 99% confidence interval. Null for a single round, whose noise is unknown. */
+  /** The confidence interval, at 99% or more. Null for a single round, whose noise is unknown. */
   readonly interval: readonly [low: number, high: number] | null;
 }
 
@@ -28,6 +28,12 @@ export type Verdict = 'faster' | 'slower' | 'no difference' | 'too noisy to tell
 const MIN_DIFFERENCE = 1.05;
 /** There is no difference only if the interval rules out this factor. */
 const MAX_HIDDEN_DIFFERENCE = 1.2;
+
+/**
+ * A few ratios can agree by chance on a machine whose speed swings widely. So each side is also its own control: at least
+ * this share of its variance from round to round counts as noise.
+ */
+const MIN_VARIANCE_SHARE = 0.25;
 
 /** The 99.5th percentile of Student's t distribution, for 1 to 10 degrees of freedom. */
 const T_QUANTILES = [63.66, 9.925, 5.841, 4.604, 4.032, 3.707, 3.499, 3.355, 3.25, 3.169];
@@ -48,7 +54,7 @@ export function ratioOf(ours: readonly number[], theirs: readonly number[]): Rat
   const value = geometricMean(ratios);
   const degrees = ratios.length - 1;
   if (degrees === 0) return { value, interval: null };
-  const variance = sum(ratios.map((ratio) => Math.log(ratio / value) ** 2)) / degrees;
+  const variance = Math.max(logVariance(ratios), MIN_VARIANCE_SHARE * (logVariance(ours) + logVariance(theirs)));
   // Beyond the table, the approximation errs by at most 2%, toward a wider interval.
   const quantile = T_QUANTILES[degrees - 1] ?? 2.576 + 6 / degrees;
   const error = Math.exp(quantile * Math.sqrt(variance / ratios.length));
@@ -75,6 +81,11 @@ function formatFactor(factor: number): string {
   if (factor > 999) return '999+';
   if (factor < 0.1) return factor.toFixed(3);
   return factor.toFixed(factor < 10 ? 2 : factor < 100 ? 1 : 0);
+}
+
+function logVariance(values: readonly number[]): number {
+  const mean = geometricMean(values);
+  return sum(values.map((value) => Math.log(value / mean) ** 2)) / (values.length - 1);
 }
 
 const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

@@ -31,14 +31,14 @@ const withSpeeds = (yours: number[], reference: number[]): string =>
   );
 
 test('the ratio is that of the bars', () => {
-  expect(withSpeeds([2500, 5000, 10_000], [5000, 10_100, 19_802]).split('\n').slice(3, 10)).toEqual([
+  expect(withSpeeds([4900, 5000, 5102], [9800, 10_000, 10_204]).split('\n').slice(3, 10)).toEqual([
     '  On 3 servers: setData.',
     '',
     '  Implementation    Per second      Median  99th perc.',
     '  yours                  5,000      1.5 ms        6 ms  ###########',
     '  reference             10,000      700 us      2.8 ms  ######################',
     '',
-    '  Speed of yours / reference: 0.50 (0.47 to 0.53), slower',
+    '  Speed of yours / reference: 0.50 (0.46 to 0.54), slower',
   ]);
 });
 

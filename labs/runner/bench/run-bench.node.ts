@@ -26,7 +26,7 @@ interface Entrant {
 
 /** Time decides when the rounds end. Stopping as soon as they show a difference would find many false ones. */
 const TIME_BUDGET_MS = 55_000;
-const MIN_ROUNDS = 4;
+const MIN_ROUNDS = 6;
 const MAX_TURNS = 6;
 /** A turn waits for its last replies, so a slow server on a slow disk can overrun. A round then has fewer turns. */
 const MAX_OVERRUN = 1.5;
@@ -98,10 +98,11 @@ async function measureRounds(
     while (rounds.length < (count ?? MIN_ROUNDS) || (count === undefined && performance.now() < endMs)) {
       const round = rounds.length + 1;
       onProgress(`round ${round}: starting and warming up`);
-      const preparing = entrants.map(prepare);
+      // They warm up together, but the one that starts last has the machine to itself at the end.
+      const preparing = await inBalancedOrder(round, entrants, async (entrant) => [prepare(entrant)]);
       // After a failure, no server may still be starting when the others are stopped.
-      await Promise.allSettled(preparing);
-      const contenders = await Promise.all(preparing);
+      await Promise.allSettled(preparing.flat());
+      const contenders = await Promise.all(preparing.flat());
       onProgress(`round ${round}: measuring`);
       rounds.push(await takeTurns(round, contenders, lab, workload, seconds));
       for (const [entrant, contender] of running) {
