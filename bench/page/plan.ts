@@ -3,12 +3,13 @@
 /** Replacement values for options of the plan, by flag. */
 export type Overrides = Readonly<Record<string, string>>;
 
-export const PLAN_MINUTES = 40;
+export const PLAN_MINUTES = 50;
 
-const ROUNDS = '--rounds 5 --seconds 1 --warm-up 0.2';
-const STANDALONE = `${ROUNDS} --first-warm-up 1`;
+const DURATIONS = '--seconds 1 --warm-up 0.2';
+/** More rounds than elsewhere, because some of these loads differ little between the servers. */
+const STANDALONE = `--rounds 7 ${DURATIONS} --first-warm-up 1`;
 /** Three servers compile their code on the cores that also serve the load, so they need longer. */
-const ENSEMBLE = `--members 3 ${ROUNDS} --first-warm-up 4`;
+const ENSEMBLE = `--members 3 --rounds 7 ${DURATIONS} --first-warm-up 4`;
 
 /** The loads of a step share one warm-up of the JVM per round, which takes longer than all of them together. */
 const STANDALONE_LOADS = [
@@ -21,14 +22,14 @@ const STEPS: readonly string[] = [
   'startup -- --vs apache --rounds 7',
   'fanout -- --vs apache,ceiling --watchers 1000,10000 --rounds 5',
   `${STANDALONE_LOADS} -- --vs apache,ceiling ${STANDALONE}`,
-  `get set -- --vs apache --tls --load 10:16 ${ROUNDS} --first-warm-up 2`,
+  `get set -- --vs apache --tls --load 10:16 --rounds 5 ${DURATIONS} --first-warm-up 2`,
   // Longer turns, so that a short pause at the end of one does not count as a missed rate.
   'get set -- --vs apache --rate 10000 --rounds 5 --seconds 2 --warm-up 0.2 --first-warm-up 2',
   `set:10:1 set:10:16 set:1:1:leader set:1:1:follower -- --vs apache ${ENSEMBLE}`,
   'failover -- --vs apache --rounds 5',
   'lock -- --waiters 1000 --rounds 5',
   'memory -- --vs apache',
-  'restart -- --vs apache --nodes 1000000 --rounds 3',
+  'restart -- --vs apache --nodes 1000000 --rounds 5',
 ];
 
 export const SCALING_FLAGS: readonly string[] = [
