@@ -18,7 +18,7 @@ import { type EtcdWorkload, fillEtcd, loadEtcd, measureEtcdFailover, VALUE } fro
 const VOTERS = 3;
 const KEYS = 100_000;
 const MAX_OUTSTANDING_CREATES = 100;
-/** Long enough for the JIT compiler of a newly started server to compile the hot paths. */
+/** The same for both systems. A JVM has compiled its hottest paths by then, but keeps getting faster for a minute or more. */
 const WARM_UP_MS = 5000;
 
 const LOADS: readonly { readonly row: string; readonly workload: EtcdWorkload; readonly load: string }[] = [

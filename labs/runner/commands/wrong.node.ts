@@ -68,7 +68,8 @@ function formatMisconception(lab: Lab, { name, misconception, gap }: WrongAnswer
     `  ${theme.bold('Misconception')}`,
     ...wrap(misconception, theme.terminal.width - 4).map((line) => `    ${line}`),
     '',
-    theme.dim(`  Source: solutions/${lab.folder}/wrong/${name}.* (gap ${gap})`),
+    theme.dim(`  Source, which changes gap ${gap}:`),
+    theme.dim(`  solutions/${lab.folder}/wrong/${name}.*`),
     '',
   ].join('\n');
 }
