@@ -14,7 +14,7 @@ import type { Code, Root, RootContent } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
 import { withContracts } from '../../labs/runner/generate/contracts';
-import { chapterOf } from '../book';
+import { labs } from '../book';
 import { readProjectFile } from '../project-file';
 import { sourceUrl } from '../repository';
 import { atLocation, readCitedFile } from './citation';
@@ -53,9 +53,9 @@ export type SnippetAttributes = Readonly<
 export function snippetAttributes(path: string, text: string, symbol: string): SnippetAttributes {
   const original = extractSymbol(parseSource(path, text), symbol);
   const formatted = (source: string): SymbolSource => extractSymbol(parseSource(path, formatForBook(source)), symbol);
+  const lab = labs.find(({ number }) => original.gaps[0]?.startsWith(number));
   // The reference's comment states the answer, so the hidden version has the contract instead.
-  const starter = (): string =>
-    withContracts(path, text, readProjectFile(`labs/${chapterOf(path)?.folder}/contracts.md`));
+  const starter = (): string => withContracts(path, text, readProjectFile(`labs/${lab?.folder}/contracts.md`));
   return {
     'data-code': formatted(text).answer,
     'data-starter': original.gaps.length === 0 ? '' : formatted(starter()).code,
