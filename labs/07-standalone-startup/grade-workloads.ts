@@ -162,7 +162,7 @@ class Run {
       return { name, note, levels: levels.map((level) => Math.ceil(FULL_LEVEL * (level / peak))).join('') };
     };
     return {
-      caption: `${formatCount(writesPerSecond)} writes per second, p99 ${format(p99Ms)} ms. The bars show ${windowUs / 1000} ms of the run.`,
+      caption: `${formatCount(writesPerSecond)} writes per second, p99 latency ${format(p99Ms)} ms. The bars show ${windowUs / 1000} ms of the run.`,
       lanes: [
         lane('disk', disk, `${busy(disk)}; writes per fsync: ${format(total / disk.length)}`),
         lane('queue', queue, `a write waits ${format(durationOf(queue) / total / 1000)} ms for its fsync to start`),
