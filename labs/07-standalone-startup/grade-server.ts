@@ -10,7 +10,7 @@ import type { SafetyInvariant } from '../runner/grading/safety.js';
 import { COSTS_US, EventLoop } from './grade-event-loop.js';
 
 export interface ServerOptions {
-  /** Default: 1,000, as in zoo.cfg. */
+  /** Default: `MAX_BATCH_SIZE`. */
   readonly maxBatchSize?: number;
   /** Whether each write is in the log's buffer before `process`, as on a member of an ensemble. */
   readonly isMember?: boolean;
@@ -28,6 +28,8 @@ export interface ServerOptions {
   onBatchDone?(): void;
 }
 
+/** The default of zoo.cfg. */
+export const MAX_BATCH_SIZE = 1000;
 /** A server that answers nothing for this long is stuck. */
 const STALL_US = 1_000_000;
 /** How long a run continues after the last reply, to see what an idle processor does. */
@@ -54,7 +56,7 @@ export class ModelServer {
   constructor(attempt: Attempt, options: ServerOptions = {}) {
     this.attempt = attempt;
     this.options = options;
-    this.maxBatchSize = options.maxBatchSize ?? 1000;
+    this.maxBatchSize = options.maxBatchSize ?? MAX_BATCH_SIZE;
     this.processor = this.createProcessor();
   }
 

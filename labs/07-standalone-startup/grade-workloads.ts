@@ -4,7 +4,7 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import { formatCount } from '../runner/checks/budget.js';
 import { FULL_LEVEL, type Timeline } from '../runner/grading/result.js';
 import { COSTS_US } from './grade-event-loop.js';
-import { ModelServer } from './grade-server.js';
+import { MAX_BATCH_SIZE, ModelServer } from './grade-server.js';
 
 export interface Workload {
   readonly clients: number;
@@ -21,7 +21,6 @@ export interface Figures {
   readonly p99Ms: number;
 }
 
-const MAX_BATCH_SIZE = 1000;
 const TIMELINE_SLOTS = 60;
 const SLOT_US = 400;
 
@@ -77,7 +76,6 @@ class Run {
   constructor(attempt: Attempt, workload: Workload) {
     this.workload = workload;
     this.server = new ModelServer(attempt, {
-      maxBatchSize: MAX_BATCH_SIZE,
       isSilent: true,
       onFsync: (count) => this.onFsync(count),
       onApply: (write) => this.onApply(this.writes[write - 1] as Write),

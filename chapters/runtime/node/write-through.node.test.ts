@@ -1,21 +1,21 @@
 import { Buffer } from 'node:buffer';
 import fs from 'node:fs';
-import os from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { isLinux } from '#tests/harness/platform.node.js';
 
 let dir: string;
 
 beforeEach(() => {
-  dir = fs.mkdtempSync(join(os.tmpdir(), 'zoowalk-disk-'));
+  dir = createTempDirectory();
 });
 
 afterEach(() => {
   vi.restoreAllMocks();
-  fs.rmSync(dir, { recursive: true });
+  removeTempDirectory(dir);
 });
 
 const openLog = () => new RealDisk().openAsync(join(dir, 'log'), 'create');
