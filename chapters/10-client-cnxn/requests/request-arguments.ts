@@ -61,7 +61,8 @@ export interface CreateNodeOptions extends CreateOptions {
 export interface WatchOptions extends CallOptions {
   /**
    * Sets a one-shot watch that fires on the next change. Pass a watcher, or `true` to use the default watcher. Until
-   * then, the watcher also receives every session event, whose type is `None`, unless `once` is set.
+   * then, the watcher also receives every session event, whose type is `None`, unless `once` is set or a session
+   * event has led to a further closure of the same function on this watch.
    */
   readonly watch?: Watcher | boolean;
   /**

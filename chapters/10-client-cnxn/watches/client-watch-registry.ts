@@ -122,10 +122,13 @@ export class ClientWatchRegistry {
     return watchersOf(result.filter(matches));
   }
 
-  /** The watchers that receive a session event. A `once` watcher receives only the event that ends its watch. */
+  /** The watchers that receive a session event. A `once` or muted watcher receives only one that ends its watch. */
   forSessionEvent(state: KeeperStateName, previous: KeeperStateName): Set<Watcher> {
     const endsAll = state === 'AuthFailed' || (state === 'Closed' && previous !== 'AuthFailed');
-    return this.all(({ isOnce, isKept }) => !isOnce || endsAll || (state === 'Expired' && !isKept));
+    return this.all(({ isOnce, isKept, lineage }) => {
+      const endsWatch = endsAll || (state === 'Expired' && !isKept);
+      return endsWatch || !(isOnce || lineage?.isMuted);
+    });
   }
 
   /**

@@ -1,6 +1,7 @@
 /** Tests of one-shot watchers that set their next watch, across reconnects. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { retry } from '#13-curator/retry.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
@@ -103,17 +104,68 @@ test.each([false, true])('one function that sets several watches again does not 
   expect(calls).toBe(1);
 });
 
-test('closures that multiply cause one warning', async () => {
+test.each<[string, (client: ZooKeeper, read: () => void) => Promise<unknown>[]]>([
+  [
+    'two closures on one watch',
+    (client, read) => [client.getData('/', { watch: () => read() }), client.exists('/', { watch: () => read() })],
+  ],
+  [
+    'different functions on two watches',
+    (client, read) => [client.getData('/', { watch: () => read() }), client.getChildren('/', { watch: (_) => read() })],
+  ],
+])('a watcher that sets %s runs equally often in each reconnect', async (_, setWatches) => {
+  const { client, reconnect } = await setUp();
+  let calls = 0;
+  const read = (): void => {
+    calls++;
+    setWatches(client, read);
+  };
+  read();
+  for (let i = 0; i < 5; i++) {
+    calls = 0;
+    await reconnect();
+    expect(calls).toBe(4);
+  }
+});
+
+test('of the closures that session events add, the first gets later ones, and all learn that the watch has ended', async () => {
   const { zoo, client, reconnect } = await setUp();
+  const states: string[][] = [];
+  const subscribe = (): void => {
+    const own: string[] = [];
+    states.push(own);
+    void client.getData('/config', { watch: ({ state }) => own.push(state) });
+  };
+  await zoo.settle(client.exists('/', { watch: ({ state }) => state === 'SyncConnected' && subscribe() }));
+  for (let i = 0; i < 3; i++) await reconnect();
+  await zoo.settle(client.close());
+  await zoo.simulation.runFor(100);
+  const twoReconnects = ['Disconnected', 'SyncConnected', 'Disconnected', 'SyncConnected'];
+  expect(states).toEqual([[...twoReconnects, 'Closed'], ['Closed'], ['Closed']]);
+});
+
+test('a function that a session event sets again keeps getting session events', async () => {
+  const { zoo, client, reconnect } = await setUp();
+  const [first, second] = [vi.fn(), vi.fn()];
+  const subscribe = (): unknown => [first, second].map((watch) => client.getData('/config', { watch }));
+  subscribe();
+  await zoo.settle(client.exists('/', { watch: subscribe }));
+  for (let i = 0; i < 2; i++) await reconnect();
+  expect([first.mock.calls.length, second.mock.calls.length]).toEqual([4, 4]);
+});
+
+test('closures that changes multiply cause a warning at 500', async () => {
+  const { zoo, client, change } = await setUp();
   const warnings = () => JSON.stringify(zoo.simulation.machine('alice').logEntries).match(/watch \(data \/config\)/g);
   const read = (): void => {
     void client.getData('/config', { watch: () => read() });
     void client.exists('/config', { watch: () => read() });
   };
   read();
-  for (let i = 0; i < 4; i++) await reconnect();
+  await zoo.simulation.runFor(100);
+  for (let i = 0; i < 7; i++) await change();
   expect(warnings()).toBeNull();
-  for (let i = 0; i < 2; i++) await reconnect();
+  await change();
   expect(warnings()).toHaveLength(1);
 });
 

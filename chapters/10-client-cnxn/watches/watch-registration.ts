@@ -14,7 +14,7 @@ export interface RequestedWatcher {
   readonly isOnce?: boolean | undefined;
   /** Whether the watch moves to the next session of a client with `renewSession`. */
   readonly isKept?: boolean | undefined;
-  /** Present if the watcher may set replacements; see rearming.ts. */
+  /** Present if the watcher may set its own replacement; see rearming.ts. */
   readonly findLineage?: ((watch: string, others: Watchers) => Lineage) | undefined;
 }
 
@@ -27,10 +27,10 @@ export interface WatchRegistration extends Omit<RequestedWatcher, 'findLineage'>
 /** The registrations of one watch. */
 export type Registrations = Map<Watcher, WatchRegistration>;
 
-/** So many closures on one watch suggest that they pile up in a way that rearming.ts does not recognize. */
+/** So many closures on one watch suggest that the application sets a new one where it could reuse the last. */
 const SUSPICIOUS_COUNT = 500;
 
-/** Adds a registration, in place of the same watcher's and of those that `findLineage` removes. */
+/** Adds a registration, in place of the previous one of the same lineage or the same watcher. */
 export function addRegistration(
   registrations: Registrations,
   registration: WatchRegistration,
@@ -40,6 +40,10 @@ export function addRegistration(
   const existing = registrations.get(watcher);
   const countBefore = registrations.size;
   const lineage = findLineage?.(registrations) ?? registration.lineage;
+  if (lineage && lineage.latest !== watcher) {
+    if (registrations.get(lineage.latest)?.lineage === lineage) registrations.delete(lineage.latest);
+    lineage.latest = watcher;
+  }
   const added = { ...registration, lineage };
   registrations.set(watcher, existing?.isKept ? { ...added, isKept: true, stat: existing.stat } : added);
   if (countBefore < SUSPICIOUS_COUNT && registrations.size === SUSPICIOUS_COUNT) {

@@ -1,6 +1,6 @@
 /**
  * Runs generated watcher programs through dropped connections, expiries and changes. All of their watchers come from one
- * wrapper, so the client cannot tell them apart by their code. No wanted call may be lost, and drops must not add watchers.
+ * wrapper, so the client cannot tell them apart by their code. No wanted call may be lost, and drops must not multiply them.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import fc from 'fast-check';
@@ -22,10 +22,10 @@ const ALL_READS = READS.map((_, index) => index);
 
 /** Stops a program whose watchers multiply, before it exhausts the memory. */
 const MAX_CALLS = 10_000;
-/** A chain of watchers advances by one watch per drop, and its copies are recognized two drops later. */
-const SETTLING_DROPS = READS.length + 3;
+/** A chain of watchers advances by at least one watch per drop. */
+const SETTLING_DROPS = READS.length;
 
-/** On every event, the watcher of read `i` sets the watches `next[i]`. One call per change is wanted. */
+/** On every event, the watcher of read `i` sets the watches `next[i]`. At least one call per change is wanted. */
 interface Loader {
   readonly first: readonly number[];
   readonly next: readonly (readonly number[])[];
@@ -57,15 +57,12 @@ const loaders: fc.Arbitrary<Loader> = fc.record({
   ),
   style: fc.constantFrom('at once', 'one closure', 'one by one'),
 });
-const starters: fc.Arbitrary<Starter> = fc
-  .record({
-    reads: fc.shuffledSubarray(ALL_READS, { minLength: 2, maxLength: 2 }),
-    trigger: fc.constantFrom('change', 'reconnect'),
-    count: fc.integer({ min: 1, max: 5 }),
-    inner: fc.constantFrom('sets nothing', "sets the starter's watch", 'sets itself'),
-  })
-  // This is the limit that the manual states: such a program is also a loader of a tree.
-  .filter(({ trigger, inner }) => trigger === 'change' || inner !== 'sets itself');
+const starters: fc.Arbitrary<Starter> = fc.record({
+  reads: fc.shuffledSubarray(ALL_READS, { minLength: 2, maxLength: 2 }),
+  trigger: fc.constantFrom('change', 'reconnect'),
+  count: fc.integer({ min: 1, max: 5 }),
+  inner: fc.constantFrom('sets nothing', "sets the starter's watch", 'sets itself'),
+});
 const steps: fc.Arbitrary<Step> = fc.record({
   fault: fc.constantFrom(null, null, 'drop', 'drop', 'expiry'),
   changed: fc.constantFrom(null, '/a', '/b', '/c'),
@@ -85,7 +82,7 @@ afterAll(() => {
   storage.disable();
 });
 
-test('watcher programs lose no wanted call, and their watchers do not grow with the number of drops', async () => {
+test('watcher programs lose no wanted call, and the calls per drop do not grow', async () => {
   const programs = fc.record({
     loaders: fc.array(loaders, { maxLength: 2 }),
     starters: fc.array(starters, { maxLength: 2 }),
@@ -106,12 +103,42 @@ test('watcher programs lose no wanted call, and their watchers do not grow with 
   await fc.assert(property, { numRuns: 30 });
 });
 
-test('a loader of two znodes settles at eight calls per drop and two per change', async () => {
+test('a loader of two znodes costs four calls per drop, and each drop adds two calls to a change', async () => {
   const run = await Run.start();
   void load(run, 'loader', { first: [], next: READS.map(() => [2, 3]), style: 'at once' }, [2, 3]);
-  for (let i = 0; i < 3; i++) await run.drop();
-  expect(await run.drop()).toBe(8);
-  expect(await run.step({ fault: null, changed: '/b' })).toBe(2);
+  for (let i = 0; i < 10; i++) expect(await run.drop()).toBe(4);
+  expect(await run.step({ fault: null, changed: '/b' })).toBe(21);
+  // The change adds one unmuted closure on the other znode. The twenty muted ones have muted successors.
+  expect(await run.drop()).toBe(6);
+});
+
+test('a follower that another one stops and starts on every event sees the next change', async () => {
+  const run = await Run.start();
+  const follow = (name: string, read: number, onData: () => void): (() => void) => {
+    let isStopped = false;
+    const next = async (): Promise<void> => {
+      if (isStopped) return;
+      await run.watch(name, read, run.wrap(name, next), 10_000);
+      if (!isStopped) onData();
+    };
+    void next();
+    return () => {
+      isStopped = true;
+    };
+  };
+  let stop = (): void => {};
+  let reads = 0;
+  follow('outer', 0, () => {
+    stop();
+    stop = follow('inner', 3, () => reads++);
+  });
+  for (let i = 0; i < 20; i++) {
+    await run.outage();
+    reads = 0;
+    if (i % 5 < 4) continue;
+    await run.step({ fault: null, changed: '/c' });
+    expect(reads).toBe(1);
+  }
 });
 
 async function load(run: Run, name: string, loader: Loader, reads: readonly number[]): Promise<void> {
@@ -172,14 +199,24 @@ class Run {
     };
   }
 
-  async watch(name: string, read: number, watch: Watcher): Promise<void> {
+  async watch(name: string, read: number, watch: Watcher, maxDelayMs = 100): Promise<void> {
     const [method, path] = READS[read] ?? READS[0];
-    await retry<unknown>(this.client, () => this.client[method](path, { watch }), { maxDelayMs: 100 });
+    await retry<unknown>(this.client, () => this.client[method](path, { watch }), { maxDelayMs });
     this.waiting.add(`${name} ${path}`);
   }
 
   drop(): Promise<number> {
     return this.step({ fault: 'drop', changed: null });
+  }
+
+  /** Lasts long enough for the retries to back off, so that they succeed in a random order. */
+  async outage(): Promise<void> {
+    const { zoo } = this;
+    await zoo.simulation.runFor(1000);
+    await zoo.settle(zoo.stop());
+    await zoo.simulation.runFor(10_000);
+    await zoo.settle(zoo.start());
+    await zoo.simulation.runFor(11_000);
   }
 
   /** Checks that a change reaches every watcher that waits for it, and returns the number of calls. */
