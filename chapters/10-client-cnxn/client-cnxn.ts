@@ -268,7 +268,8 @@ export class ClientCnxn {
       // A read-only server cannot close a session of the ensemble.
       readOnly: this.options.canBeReadOnly && !this.closing,
     };
-    socket.send({ writeFrame: (archive) => ConnectRequest.write(archive, request) });
+    const handshake = this.handover?.pendingFence?.handshake(this.world, socket.address, request) ?? request;
+    socket.send({ writeFrame: (archive) => ConnectRequest.write(archive, handshake) });
     this.state = { kind: 'associating', socket, timer: this.startConnectTimer(socket) };
   }
 
@@ -310,7 +311,6 @@ export class ClientCnxn {
     this.world.log.info(`${this.session.name} is connected to ${formatAddress(socket.address)}, timeout ${timeOut} ms`);
     // Closing a session needs only the session password, not credentials or watches.
     if (!this.closing || this.requests.hasUnsent) this.primeConnection(socket);
-    if (!readOnly) this.handover?.fenceEarlierSession(this.world, socket, timeOut);
     this.sendRequests();
     if (this.closing) this.sendCloseSession();
     else this.notifier.changeState(readOnly ? 'ConnectedReadOnly' : 'SyncConnected');
@@ -359,7 +359,10 @@ export class ClientCnxn {
   private receiveFrame(socket: ClientCnxnSocket, archive: BinaryInputArchive): void {
     if (this.state.kind === 'associating') {
       throwIfSessionRejected(archive);
-      this.onConnectResponse(socket, readConnectResponse(archive));
+      const response = readConnectResponse(archive);
+      const isAdmitted = this.handover?.pendingFence?.admits(this.world, socket.address, response) ?? true;
+      if (isAdmitted) this.onConnectResponse(socket, response);
+      else this.replaceConnection(socket);
       return;
     }
     if (this.state.kind === 'loggingIn') {
@@ -397,6 +400,14 @@ export class ClientCnxn {
     if (this.isSwitchingServer) return;
     this.stopTimer();
     if ('socket' in this.state) this.state.socket.close();
+    this.reconnect();
+  }
+
+  /** Connects to the same server again. Queued requests keep waiting. */
+  private replaceConnection(socket: ClientCnxnSocket): void {
+    this.stopTimer();
+    socket.close();
+    this.hosts.prefer(socket.address);
     this.reconnect();
   }
 

@@ -38,18 +38,19 @@ test.each([
   ['the-last-write-decides', 'Barrier', Barrier, 'remove', nothing],
   ['enter-waits-for-all', 'DoubleBarrier', BarrierMember, 'activate', nothing],
   ['leave-waits-for-all', 'DoubleBarrier', Participation, 'remainingMembers', async () => []],
-  ['each-update-counts-once', 'Counter', Counter, 'tryWrite', async () => true],
+  ['each-update-counts-once', 'Counter', Counter, 'decode', () => 0],
   ['compare-and-set-sees-the-current-value', 'Counter', ZooKeeper, 'sync', nothing],
   ['ids-are-unique', 'SnowflakeIds', IdBlockAllocator, 'reserve', reserveBlindly],
   ['ids-increase', 'Sequence', IdBlockAllocator, 'allocate', () => 1],
-  ['written-exactly-once', 'Queue', SessionHandover, 'fenceEarlierSession', nothing],
+  ['written-exactly-once', 'Queue', SessionHandover, 'pendingFence', () => null],
   ['a-done-item-stays-done', 'Queue', QueueItem, 'deleteNodes', nothing],
   ['the-queue-is-bounded', 'Queue', QueueProducer, 'capacityOf', () => 1],
   ['no-item-stays-hidden', 'Queue', LockNode, 'release', nothing],
   ['open-nodes-exist', 'openPersistentNode', PersistentNode, 'restore', nothing],
   ['lists-converge', 'joinGroup', CachedList, 'recompute', nothing],
 ] as const)('%s fails for a broken %s', async (invariant, recipe, { prototype }, method, replacement) => {
-  const spy = vi.spyOn(prototype as never, method as never, (method === 'token' ? 'get' : undefined) as never);
+  const isGetter = Object.getOwnPropertyDescriptor(prototype, method)?.get !== undefined;
+  const spy = vi.spyOn(prototype as never, method as never, (isGetter ? 'get' : undefined) as never);
   (spy as ReturnType<typeof vi.fn>).mockImplementation(replacement);
   for (let seed = 1; seed <= MAX_SEEDS; seed++) {
     const { violation } = await runRecipePlan(createRecipePlan(seed, recipe));

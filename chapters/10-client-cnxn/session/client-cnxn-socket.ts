@@ -51,7 +51,6 @@ export class ClientCnxnSocket {
   private readonly input: BinaryInputArchive;
   private readonly output = new BinaryOutputArchive(BATCH_BYTES);
   private isFlushScheduled = false;
-  private isHeld = false;
 
   /** @param maxFrameBytes the largest frame to accept from the server (`jute.maxbuffer`) */
   constructor(world: World, address: Address, maxFrameBytes: number, handler: SocketHandler) {
@@ -82,16 +81,7 @@ export class ClientCnxnSocket {
   }
 
   get isCongested(): boolean {
-    return this.isHeld || this.connection.unsentBytes > MAX_UNSENT_BYTES;
-  }
-
-  /** Counts as congested until `condition` resolves. */
-  holdUntil(condition: Promise<void>): void {
-    this.isHeld = true;
-    void condition.then(() => {
-      this.isHeld = false;
-      if (!this.isClosed) this.handler.onDrain();
-    });
+    return this.connection.unsentBytes > MAX_UNSENT_BYTES;
   }
 
   /**

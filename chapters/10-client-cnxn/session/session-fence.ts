@@ -3,57 +3,50 @@
  *
  * The client cannot tell when the server expires that session. Until then, a request that is delayed in the network can
  * still take effect, even after its retry in the next session has. Servers accept a session's requests only from its latest
- * connection, so the client resumes the session on a new one, and sends nothing.
+ * connection, so the client resumes the session, closes that connection at once, and only then opens the next session.
+ *
+ * Invariant: the client holds one connection at a time, so it needs no spare room under `maxClientCnxns`.
  */
 import type { Address, World } from '#00-introduction/world.js';
-import { DEFAULT_MAX_BUFFER_BYTES } from '#04-serialization/binary-archive.js';
-import { ConnectRequest } from '#05-jute/records/proto.js';
+import type { ConnectRequest, ConnectResponse } from '#05-jute/records/proto.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
-import type { SessionCredentials } from '#10-client-cnxn/session/client-cnxn-options.js';
-import { ClientCnxnSocket } from '#10-client-cnxn/session/client-cnxn-socket.js';
-import { deferred } from '#runtime/deferred.js';
+import type { ClientSession } from '#10-client-cnxn/session/client-session.js';
+import { formatAddress } from '#runtime/network-error.js';
 
-const RETRY_DELAY_MS = 500;
+export class SessionFence {
+  isComplete = false;
+  private readonly session: ClientSession;
+  private attempts = 0;
+  /** The servers whose latest handshake was for the old session. */
+  private readonly askedServers = new Set<string>();
+  /** When the session has expired for certain, even if no server ever replies. */
+  private expiredMs: number | null = null;
 
-/**
- * @param main the next session's connection, whose server is known to have a quorum
- * @returns false if that connection ends first
- */
-export async function fenceSession(
-  world: World,
-  main: ClientCnxnSocket,
-  session: SessionCredentials,
-  timeoutMs: number,
-): Promise<boolean> {
-  const { clock } = world;
-  // The server may refuse a second connection, but then it expires the session within this time.
-  const expiredMs = clock.monotonicMs() + 2 * timeoutMs;
-  while (!main.isClosed) {
-    if (clock.monotonicMs() > expiredMs || (await tryResume(world, main.address, session, timeoutMs / 3))) return true;
-    await new Promise<void>((resolve) => void clock.schedule(RETRY_DELAY_MS, resolve, true));
+  constructor(session: ClientSession) {
+    this.session = session;
   }
-  return false;
-}
 
-/** @returns whether the server has replied, that it has moved the session or that the session is gone */
-function tryResume(
-  world: World,
-  address: Address,
-  { id: sessionId, password: passwd }: SessionCredentials,
-  limitMs: number,
-): Promise<boolean> {
-  const { promise, resolve } = deferred<boolean>();
-  // Resuming restarts the session's timeout, so ask for the shortest that the server allows.
-  const request = { protocolVersion: 0, lastZxidSeen: NO_ZXID, timeOut: 1, sessionId, passwd, readOnly: false };
-  const socket: ClientCnxnSocket = new ClientCnxnSocket(world, address, DEFAULT_MAX_BUFFER_BYTES, {
-    onOpen: () => socket.send({ writeFrame: (archive) => ConnectRequest.write(archive, request) }),
-    onFrame: () => resolve(true),
-    onDrain: () => {},
-    onConnectionLost: () => resolve(false),
-  });
-  const timer = world.clock.schedule(limitMs, () => resolve(false));
-  return promise.finally(() => {
-    timer.cancel();
-    socket.close();
-  });
+  /**
+   * @returns what a new connection sends. A server that has not replied to the old session's handshake may be read-only, so
+   * it gets `request` the next time.
+   */
+  handshake({ log }: World, address: Address, request: ConnectRequest): ConnectRequest {
+    const { id: sessionId, password: passwd, name } = this.session;
+    if (++this.attempts === 2) log.warn(`the next session waits until a server has fenced off ${name}`);
+    if (this.askedServers.delete(formatAddress(address))) return request;
+    this.askedServers.add(formatAddress(address));
+    // Resuming restarts the session's timeout, so ask for the shortest that the server allows.
+    return { ...request, sessionId, passwd, lastZxidSeen: NO_ZXID, timeOut: 1, readOnly: false };
+  }
+
+  /** @returns whether the next session may use the connection; otherwise the client connects again */
+  admits({ clock }: World, address: Address, { readOnly, timeOut }: ConnectResponse): boolean {
+    // Whether the server has moved the old session or found it expired, it now rejects the delayed requests.
+    this.isComplete = this.askedServers.has(formatAddress(address));
+    if (this.isComplete) return false;
+    if (readOnly) return true;
+    this.expiredMs ??= clock.monotonicMs() + 2 * timeOut;
+    this.isComplete = clock.monotonicMs() > this.expiredMs;
+    return this.isComplete;
+  }
 }

@@ -4,14 +4,12 @@
  *
  * Invariant: no request of the expired session takes effect after one of the next session.
  */
-import type { World } from '#00-introduction/world.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { DeliveryQueue } from '#10-client-cnxn/delivery-queue.js';
 import type { OutstandingRequests, RequestSocket } from '#10-client-cnxn/outstanding-requests.js';
 import type { ClientCnxnOptions } from '#10-client-cnxn/session/client-cnxn-options.js';
-import type { ClientCnxnSocket } from '#10-client-cnxn/session/client-cnxn-socket.js';
 import type { ClientSession } from '#10-client-cnxn/session/client-session.js';
-import { fenceSession } from '#10-client-cnxn/session/session-fence.js';
+import { SessionFence } from '#10-client-cnxn/session/session-fence.js';
 import type { ClientWatchRegistry } from '#10-client-cnxn/watches/client-watch-registry.js';
 
 export class SessionHandover {
@@ -23,8 +21,7 @@ export class SessionHandover {
   private watches: ClientWatchRegistry | undefined;
   /** The last zxid that an earlier session saw. It may belong to another history, so no handshake includes it. */
   private readonly inheritedZxid: Zxid;
-  /** An earlier session whose unanswered requests may still reach a server. */
-  private unfenced: ClientSession | null;
+  private readonly fence: SessionFence | null;
 
   /** @param earlier the handover with which the expired session itself began */
   constructor(
@@ -39,16 +36,12 @@ export class SessionHandover {
     this.watches = watches;
     this.deliveries = deliveries;
     this.inheritedZxid = lastZxidSeen || (earlier?.inheritedZxid ?? NO_ZXID);
-    this.unfenced = earlier?.unfenced ?? (expired.hasUnansweredRequests ? expired : null);
+    this.fence = earlier?.pendingFence ?? (expired.hasUnansweredRequests ? new SessionFence(expired) : null);
   }
 
-  /** Holds back the requests on a new connection to a writable server until no earlier request can follow them. */
-  fenceEarlierSession(world: World, socket: ClientCnxnSocket, timeoutMs: number): void {
-    if (this.unfenced === null) return;
-    const fenced = fenceSession(world, socket, this.unfenced, timeoutMs).then((isFenced) => {
-      if (isFenced) this.unfenced = null;
-    });
-    socket.holdUntil(fenced);
+  /** Null unless the unanswered requests of an earlier session may still reach a server. */
+  get pendingFence(): SessionFence | null {
+    return this.fence?.isComplete ? null : this.fence;
   }
 
   /** Returns the expired session's registry only once, because keeping it would keep every earlier session in memory. */
