@@ -12,11 +12,11 @@ import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { readCurrentStat, syncUnlessReadOnly } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { warnIfPossibleContainer } from '#21-distributed-lock/support/container-warning.js';
 import { untilDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { abortable, trackWrite, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
-import { refuseDirectory } from '#21-distributed-lock/support/state-node.js';
 
 /**
  * A distributed barrier. While it is set, `Barrier.wait` blocks in every process that uses the same path.
@@ -47,14 +47,14 @@ export class Barrier {
    * Idempotent. A retry after a lost reply sets the barrier again if another client has removed it meanwhile.
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
-   * @throws {InvalidArgumentError} (as a rejection) if the node has had children but never any data, like a container
    */
   set(limits: CallOptions = {}): Promise<void> {
     const { path } = this.recipe;
     return this.write('set', limits, async (session, signal, status) => {
       const stat = await readCurrentStat(session, path, signal);
-      refuseDirectory(path, stat);
       if (!stat) await trackWrite([status], () => session.ensurePath(path, { signal }));
+      // The barrier's own node has no data either, but it has never had a child.
+      else if (stat.cversion > 0) warnIfPossibleContainer(session.world, path, stat, 'that removes the barrier');
     });
   }
 

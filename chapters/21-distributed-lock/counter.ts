@@ -14,10 +14,10 @@ import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-ar
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { warnIfPossibleContainer } from '#21-distributed-lock/support/container-warning.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
-import { abortable, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
-import { isUnwritten, readStateNode } from '#21-distributed-lock/support/state-node.js';
+import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
 import { writeOnce } from '#21-distributed-lock/support/write-once.js';
 import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
@@ -74,6 +74,9 @@ const FORMAT_OPTION: OptionValidator = {
 };
 const COUNTER_OPTIONS: OptionSchema<CounterOptions> = { format: FORMAT_OPTION, ...RECIPE_OPTIONS };
 
+/** Errors that mean another client changed the node between our read and our write. `Recipe` handles NoNode. */
+const CONFLICT_CODES = [ErrorCode.BadVersion, ErrorCode.NodeExists];
+
 interface CounterState {
   readonly value: number;
   /** Null if the node does not exist yet. */
@@ -98,7 +101,7 @@ export class Counter {
 
   /**
    * @param path the counter's znode, created by the first update. Each update briefly adds a child to it, which is used
-   * to detect whether the update was applied. The first update refuses a node that has had children but never any data.
+   * to detect whether the update was applied. An existing node is used as it is, so it must not be a container.
    * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: CounterOptions = {}) {
@@ -180,7 +183,13 @@ export class Counter {
             throw new InvalidArgumentError(
               `cannot set ${this.recipe.path} to ${value}: out of range for ${this.formatName}`,
             );
-          if (await this.tryWrite(session, current, value, writeStatus, signal)) return value;
+          const step = await this.buildWriteStep(session, current, value, signal);
+          try {
+            await writeOnce(this.recipe, [step], [writeStatus], signal);
+            return value;
+          } catch (error) {
+            if (!CONFLICT_CODES.some((code) => hasErrorCode(error, code))) throw error;
+          }
         }
       } finally {
         unlock();
@@ -226,29 +235,20 @@ export class Counter {
     return value !== null && Math.abs(value) <= this.format.max;
   }
 
-  /** @returns false if the node has changed since it was read */
-  private async tryWrite(
+  private async buildWriteStep(
     session: ZooKeeper,
     { stat }: CounterState,
     value: number,
-    writeStatus: WriteStatus,
     signal: AbortSignal,
-  ): Promise<boolean> {
-    const { format, recipe } = this;
-    const { path } = recipe;
-    if (!stat || isUnwritten(stat)) {
-      const node = await withRetry(session, () => readStateNode(session, path, format.write(0), signal), signal);
-      if (this.decode(node.data) !== 0) return false;
-      stat = node.stat;
+  ): Promise<Step> {
+    const { path } = this.recipe;
+    const data = this.format.write(value);
+    if (stat) {
+      warnIfPossibleContainer(session.world, path, stat, 'the counter restarts at 0');
+      return { op: 'setData', path, data, version: stat.version };
     }
-    const step: Step = { op: 'setData', path, data: format.write(value), version: stat.version };
-    try {
-      await writeOnce(recipe, [step], [writeStatus], signal);
-      return true;
-    } catch (error) {
-      // `Recipe` handles NoNode.
-      if (hasErrorCode(error, ErrorCode.BadVersion)) return false;
-      throw error;
-    }
+    const parent = path.slice(0, path.lastIndexOf('/')) || '/';
+    await withRetry(session, () => session.ensurePath(parent, { signal }), signal);
+    return { op: 'create', path, data };
   }
 }

@@ -6,13 +6,15 @@
  */
 
 import { Buffer } from 'node:buffer';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { clientView } from '#21-distributed-lock/support/client-view.js';
+import { warnIfPossibleContainer } from '#21-distributed-lock/support/container-warning.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
-import { readStateNode } from '#21-distributed-lock/support/state-node.js';
 import { IdBlockAllocator, Prefetcher } from '#22-distributed-id/id-block-allocator.js';
 import { integerInRange, type OptionSchema } from '#runtime/option-validation.js';
 
@@ -45,18 +47,16 @@ export class Sequence {
   private readonly prefetcher: Prefetcher<number>;
 
   /**
-   * @param path the znode that stores the highest reserved number, created on demand. `next` refuses one that has
-   * had children but never any data, because the server may delete it as an empty container.
+   * @param path the znode that stores the highest reserved number, created on demand. An existing node is
+   * used as it is, so it must not be a container.
    * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: SequenceOptions = {}) {
     checkOptions('the options of a sequence', options, SEQUENCE_OPTIONS);
     const { blockSize = 100 } = options;
     const recipe = new Recipe(client, path, options);
-    const view = recipe.withAcl(client);
-    const getData: ZooKeeper['getData'] = () => readStateNode(view, path, NO_IDS_RESERVED);
     // Reserved blocks do not depend on the session, so one allocator serves all sessions of a renewing client.
-    const allocator = new IdBlockAllocator(clientView(view, { getData }), path, blockSize);
+    const allocator = new IdBlockAllocator(withContainerWarning(recipe.withAcl(client)), path, blockSize);
     this.prefetcher = new Prefetcher(client, path, {
       tryNext: () => allocator.allocate(1),
       isLow: () => allocator.isLow(1),
@@ -73,3 +73,19 @@ export class Sequence {
     return this.prefetcher.next(limits);
   }
 }
+
+/** Returns a view that warns about a node without data. It creates the node with a value, so that its own never causes that. */
+const withContainerWarning = (client: ZooKeeper): ZooKeeper =>
+  clientView(client, {
+    getData: async (path, options) => {
+      const node = await client.getData(path, options);
+      warnIfPossibleContainer(client.world, path, node.stat, 'the sequence repeats its IDs');
+      return node;
+    },
+    ensurePath: async (path) => {
+      await client.ensurePath(path.slice(0, path.lastIndexOf('/')) || '/');
+      await client.create(path, NO_IDS_RESERVED).catch((error: unknown) => {
+        if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
+      });
+    },
+  });

@@ -18,7 +18,7 @@ export async function replaceNode(
   session: ZooKeeper,
   { version }: Stat,
   create: Extract<Step, { op: 'create' }>,
-  signal: AbortSignal | undefined,
+  signal: AbortSignal,
 ): Promise<void> {
   const { path, data = null } = create;
   const remove: Step = { op: 'delete', path, version };

@@ -14,7 +14,7 @@ export const clientView = (client: ZooKeeper, methods: Partial<ZooKeeper>): ZooK
 /** Returns a view that creates every node with `acl`. Without one, the client's default ACL applies. */
 export function withAcl(client: ZooKeeper, acl: readonly ACL[] | undefined): ZooKeeper {
   if (acl === undefined) return client;
-  const addAcl = (step: Op): Op => (step.op === 'create' ? { acl, ...step } : step);
+  const addAcl = (step: Op): Op => (step.op === 'create' ? { ...step, acl } : step);
   return clientView(client, {
     create: (path, data, options) => client.create(path, data, { ...options, acl }),
     createWithStat: (path, data, options) => client.createWithStat(path, data, { ...options, acl }),

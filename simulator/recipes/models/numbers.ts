@@ -5,8 +5,9 @@
  * - `compare-and-set-sees-the-current-value`: it is not false if the counter has the expected value throughout.
  * - `ids-are-unique`.
  * - `ids-increase` for one generator, unless it is released or its clock goes back by more than a minute.
+ *
+ * A counter or a sequence makes no promise once a client has warned that its node may be a container.
  */
-import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { Counter } from '#21-distributed-lock/counter.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
@@ -22,6 +23,7 @@ import {
   type RecipeProcess,
 } from '#simulator/recipes/recipe-process.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 
 const PATH = '/orders';
 /** Barely more than there are processes, so that each is reused often. */
@@ -29,24 +31,24 @@ const FREE_WORKER_IDS = 4;
 const MAX_CLOCK_STEP_MS = 60_000;
 
 /** Every update adds 1, so a value names the update that wrote it. */
-export function counterModel(history: History): RecipeModel {
+export function counterModel(history: History, shared: SeededRandom): RecipeModel {
+  const locks = new LocksBelow(shared);
   const writtenBy = ({ operation, input, result }: Call): number =>
     Number(operation === 'add' ? (result ?? 0) : result ? Number(input) + 1 : 0);
   let highest = 0;
   return {
     start: (process) => {
       const counter = new Counter(process.client, PATH);
-      return besideLock(process, async () => {
+      return locks.around(process, async () => {
         const expected = highest;
         const call = await (process.random.withProbability(1 / 2)
-          ? process.call('add', 1, (limits) => counter.add(1, limits).catch(ignoreRefusal))
-          : process.call('compareAndSet', expected, (limits) =>
-              counter.compareAndSet(expected, expected + 1, limits).catch(ignoreRefusal),
-            ));
+          ? process.call('add', 1, (limits) => counter.add(1, limits))
+          : process.call('compareAndSet', expected, (limits) => counter.compareAndSet(expected, expected + 1, limits)));
         highest = Math.max(highest, writtenBy(call));
       });
     },
     check: async (client) => {
+      if (locks.hasCausedWarning) return;
       const calls = history.of('add', 'compareAndSet');
       const updates = calls.filter((call) => writtenBy(call) > 0);
       const unknown = calls.filter(({ outcome }) => outcome === 'unknown').length;
@@ -63,19 +65,22 @@ export function counterModel(history: History): RecipeModel {
   };
 }
 
-export function sequenceModel(history: History): RecipeModel {
+export function sequenceModel(history: History, shared: SeededRandom): RecipeModel {
+  const locks = new LocksBelow(shared);
   return {
     start: (process) => {
       const sequence = new Sequence(process.client, PATH, { blockSize: 3 });
       let last = 0;
-      return besideLock(process, async () => {
-        const { result } = await process.call('next', '', (limits) => sequence.next(limits).catch(ignoreRefusal));
+      return locks.around(process, async () => {
+        const { result } = await process.call('next', '', (limits) => sequence.next(limits));
         if (result === undefined) return;
-        ensure('ids-increase', result > last, `${process.name} got ${result} after ${last}`);
+        ensure('ids-increase', result > last || locks.hasCausedWarning, `${process.name} got ${result} after ${last}`);
         last = result;
       });
     },
-    check: async (client) => ensureUniqueIds(history, await new Sequence(client, PATH).next()),
+    check: async (client) => {
+      if (!locks.hasCausedWarning) ensureUniqueIds(history, await new Sequence(client, PATH).next());
+    },
   };
 }
 
@@ -127,20 +132,33 @@ function ensureUniqueIds(history: History, finalId: number | bigint): void {
   ensure('ids-are-unique', repeated === undefined, `two calls got the ID ${repeated}`);
 }
 
-/** Takes some steps under a lock below the recipe's node, which creates that node as a container if it comes first. */
-function besideLock(process: RecipeProcess, step: () => Promise<void>): () => Promise<void> {
-  let needsLock = process.random.withProbability(1 / 2);
-  return async () => {
-    if (!needsLock) return step();
-    needsLock = false;
-    const mutex = new Mutex(process.client, `${PATH}/${process.name}`);
-    const { result: lock } = await process.call('acquire', '', (limits) => mutex.acquire(limits), LONG_TIMEOUT);
-    await step();
-    await lock?.release();
-  };
-}
+/** Locks below the recipe's node, which create that node as a container if they come first. */
+class LocksBelow {
+  private readonly isUsed: boolean;
+  private readonly machines = new Set<SimulatedMachine>();
 
-/** A recipe may refuse the container. Once that is gone, the final check uses the path again. */
-function ignoreRefusal(error: unknown): undefined {
-  if (!(error instanceof InvalidArgumentError)) throw error;
+  constructor(shared: SeededRandom) {
+    // The other runs check the promises whatever is logged.
+    this.isUsed = shared.withProbability(1 / 4);
+  }
+
+  get hasCausedWarning(): boolean {
+    const entries = [...this.machines].flatMap(({ logEntries }) => logEntries);
+    return entries.some(({ message }) => message.startsWith(`${PATH} may be a container`));
+  }
+
+  /** Lets some processes take their first step under a lock. */
+  around(process: RecipeProcess, step: () => Promise<void>): () => Promise<void> {
+    if (!this.isUsed) return step;
+    this.machines.add(process.machine);
+    let needsLock = process.random.withProbability(1 / 2);
+    return async () => {
+      if (!needsLock) return step();
+      needsLock = false;
+      const mutex = new Mutex(process.client, `${PATH}/${process.name}`);
+      const { result: lock } = await process.call('acquire', '', (limits) => mutex.acquire(limits), LONG_TIMEOUT);
+      await step();
+      await lock?.release();
+    };
+  }
 }

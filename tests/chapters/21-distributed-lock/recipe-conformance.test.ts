@@ -1,6 +1,6 @@
-/** The server behavior that the recipes rely on to fence off late writes and to keep their state out of a container. */
+/** The server behavior that the recipes rely on to fence off late writes, and what becomes of a node that they did not create. */
 import { once } from 'node:events';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { CreateMode, Ids, Perms } from '#10-client-cnxn/api/constants.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -9,6 +9,7 @@ import { Counter } from '#21-distributed-lock/counter.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { freePort } from '#runtime/node/free-port.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { FAST_CONTAINER_CLEANUP, untilDeleted } from '#tests/clients/container-cleanup.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { describeServers, useSharedServer } from '#tests/harness/describe-servers.js';
@@ -49,33 +50,43 @@ describeServers('a renewing client', (server) => {
 });
 
 describeServers('the state of a recipe', (server) => {
-  const running = useSharedServer(server, FAST_CONTAINER_CLEANUP);
+  const running = useSharedServer(server, {
+    properties: { ...FAST_CONTAINER_CLEANUP.properties, 'zookeeper.extendedTypesEnabled': 'true' },
+  });
 
   describe.each<[string, (client: ZooKeeper, path: string) => Promise<number>]>([
     ['Sequence', (client, path) => new Sequence(client, path, { blockSize: 1 }).next()],
     ['Counter', (client, path) => new Counter(client, path).add(1)],
   ])('%s', (name, next) => {
-    test('survives the cleanup if it was an empty container', async () => {
-      await using client = await connect(`127.0.0.1:${running.port}`);
-      const path = await client.create(`/${name}`, '', { mode: CreateMode.container });
-      const first = await next(client, path);
-      const mutex = new Mutex(client, `${path}/lock`);
-      await (await mutex.acquire()).release();
-      await untilDeleted(client, mutex.path);
-      // Deleting these two nested containers takes longer than one full round of the cleanup.
-      await (await new Mutex(client, '/witness/lock').acquire()).release();
-      await untilDeleted(client, '/witness');
-      expect(await next(client, path)).toBeGreaterThan(first);
+    test('stays in a TTL node, which still expires', async () => {
+      await using client = await connect(`127.0.0.1:${running.port}`, { log: SILENT_LOG });
+      const path = `/ttl-${name}`;
+      const events: string[] = [];
+      await client.addWatch(path, { watch: ({ type }) => events.push(type) });
+      // A child keeps the node from expiring before it is used.
+      await client.multi([
+        { op: 'create', path, mode: CreateMode.persistentWithTtl, ttlMs: 1 },
+        { op: 'create', path: `${path}/child` },
+      ]);
+      expect(await next(client, path)).toBe(1);
+      expect(events).not.toContain('NodeDeleted');
+      await client.delete(`${path}/child`);
+      await untilDeleted(client, path);
     });
 
-    test('is refused in the parent of a lock', async () => {
-      await using client = await connect(`127.0.0.1:${running.port}`);
-      await using _lock = await new Mutex(client, `/above-${name}/lock`).acquire();
-      await expect(next(client, `/above-${name}`)).rejects.toThrow('is a directory');
+    test('stays in a container, with a warning', async () => {
+      const warn = vi.fn();
+      await using client = await connect(`127.0.0.1:${running.port}`, { log: { ...SILENT_LOG, warn } });
+      const path = await client.create(`/${name}`, '', { mode: CreateMode.container });
+      expect(await next(client, path)).toBe(1);
+      await (await new Mutex(client, `${path}/lock`).acquire()).release();
+      await untilDeleted(client, path);
+      expect(warn.mock.calls).toEqual([[expect.stringContaining(`${path} may be a container`)]]);
     });
 
     test.each([Perms.all, Perms.all & ~Perms.admin])('keeps a digest ACL with the permissions %i', async (perms) => {
-      await using client = await connect(`127.0.0.1:${running.port}`, { auth: [{ scheme: 'digest', auth: 'app:pw' }] });
+      const auth = [{ scheme: 'digest', auth: 'app:pw' }];
+      await using client = await connect(`127.0.0.1:${running.port}`, { auth, log: SILENT_LOG });
       const path = await client.create(`/${name}-${perms}`, '', { acl: [{ perms, id: Ids.AUTH_IDS }] });
       const { acl } = await client.getACL(path);
       expect(await next(client, path)).toBe(1);

@@ -155,41 +155,53 @@ describe('when a write of the old session arrives after its retry,', () => {
   });
 });
 
-testSchedules(() => startServer({ maxClientCnxns: 1 }), {
-  'a write is retried in a new session even if the server allows only one connection': async (run) => {
-    const added = new Counter(run.alice, PATH).add(1);
-    await renew(run);
-    expect(await added).toBe(1);
-  },
-});
-
 describe('when the server removes empty containers,', () => {
   testSchedules(() => startServer({ containerCheckIntervalMs: 100 }), {
-    'a sequence, a counter and a barrier refuse the parent of a lock': async ({ alice }) => {
-      const calls = [
-        () => new Sequence(alice, PATH).next(),
-        () => new Counter(alice, PATH).add(1),
-        () => new Barrier(alice, PATH).set(),
-      ];
-      for (const call of calls) await aboveLock(alice, () => expect(call()).rejects.toThrow('/app is a directory'));
-      expect(await new Sequence(alice, PATH).next()).toBe(1);
+    'a sequence, a counter and a barrier use the parent of a lock, and warn once': async (run) => {
+      const uses: Record<string, (path: string) => Promise<unknown>> = {
+        'repeats its IDs': (path: string) => new Sequence(run.alice, path).next(),
+        'restarts at 0': (path: string) => new Counter(run.alice, path).add(1),
+        'removes the barrier': (path: string) => new Barrier(run.alice, path).set(),
+      };
+      for (const [index, [consequence, use]] of Object.entries(uses).entries()) {
+        const path = `/app${index}`;
+        for (let round = 0; round < 2; round++) await aboveLock(run.alice, path, () => use(path));
+        expect(containerWarnings(run).slice(index)).toEqual([expect.stringMatching(`^${path} .* ${consequence}`)]);
+      }
     },
-    'they accept a directory that has been written to': async ({ alice }) => {
+    'they create a persistent node without a warning, even if they race': async (run) => {
+      const { alice } = run;
+      const useAll = () =>
+        Promise.all([
+          new Sequence(alice, '/a/ids').next(),
+          new Counter(alice, '/a/count').add(1),
+          new Barrier(alice, '/a/gate').set(),
+        ]);
+      await Promise.all([useAll(), sleep(alice.world, 20).then(useAll), sleep(alice.world, 40).then(useAll)]);
+      for (const path of ['/a/ids', '/a/count', '/a/gate']) await aboveLock(alice, path, async () => {});
+      expect((await alice.getChildren('/a')).children.sort()).toEqual(['count', 'gate', 'ids']);
+      expect(containerWarnings(run)).toEqual([]);
+    },
+    'they use a persistent directory': async ({ alice }) => {
       await alice.ensurePath(`${PATH}/child`);
-      await alice.setData(PATH, '');
       await new Barrier(alice, PATH).set();
       expect([await new Counter(alice, PATH).add(1), await new Sequence(alice, PATH).next()]).toEqual([1, 2]);
+    },
+    'they do not warn about a node that was created with a value, or has been written to': async (run) => {
+      await run.alice.create('/a', Buffer.alloc(8));
+      await run.alice.ensurePath('/b/child');
+      await run.alice.setData('/b', '');
+      for (const path of ['/a', '/b']) await new Counter(run.alice, path).add(1);
+      expect(containerWarnings(run)).toEqual([]);
+    },
+    'a client warns about ten nodes at most': async (run) => {
+      for (let user = 0; user < 12; user++) await new Counter(run.alice, await run.alice.create(`/${user}`)).add(1);
+      expect(containerWarnings(run)).toHaveLength(10);
     },
     'an ephemeral node stays ephemeral': async ({ alice }) => {
       await alice.create(PATH, '', { mode: CreateMode.ephemeral });
       await new Sequence(alice, PATH).next();
       expect(await alice.getEphemerals()).toEqual([PATH]);
-    },
-    'a counter in a container that has had no child yet keeps its value': async ({ alice }) => {
-      await alice.create(PATH, '', { mode: CreateMode.container });
-      await new Counter(alice, PATH).add(1);
-      await aboveLock(alice, async () => {});
-      expect(await new Counter(alice, PATH).value()).toBe(1);
     },
     'a prepared node keeps its ACL, and neither it nor a new one gets a child': async ({ alice, bob }) => {
       const acl = openAcl(Perms.all & ~Perms.admin);
@@ -356,14 +368,19 @@ async function delayWrite(run: ServerRun, call: Promise<unknown>): Promise<void>
   await sleep(run.alice.world, 500);
 }
 
-/** Calls `use` while a lock below `PATH` is held, and then gives the server time to remove the lock's containers. */
-async function aboveLock<T>(client: ZooKeeper, use: () => Promise<T>): Promise<T> {
-  const lock = await new Mutex(client, `${PATH}/lock`).acquire();
-  const result = await use();
+/** Calls `use` while a lock below `path` is held, and then gives the server time to remove the lock's containers. */
+async function aboveLock(client: ZooKeeper, path: string, use: () => Promise<unknown>): Promise<void> {
+  const lock = await new Mutex(client, `${path}/lock`).acquire();
+  await use();
   await lock.release();
   await sleep(client.world, 1000);
-  return result;
 }
+
+const containerWarnings = ({ zoo }: ServerRun): string[] =>
+  zoo.simulation
+    .machine('alice')
+    .logEntries.map(({ message }) => message)
+    .filter((message) => message.includes('may be a container'));
 
 /** Bob's writes wait for a slow disk and take up the server's capacity, until a request has been throttled. */
 async function overload({ zoo, bob }: ServerRun, writeCount = 3): Promise<void> {
