@@ -92,7 +92,14 @@ async function runCli(args: readonly string[], version: string): Promise<number>
       write: (path, lines) => pipeline(Readable.from(lines), createWriteStream(path)),
     },
   });
-  const stopped = stopWhenInterrupted(shell, command.length === 0);
+  const stopped = stopOnSignal(shell);
+  let hasLostOutput = false;
+  process.stdout.once('error', ({ code }: NodeJS.ErrnoException) => {
+    shell.closeOutput();
+    // A reader such as `head` leaves when it has what it needs, which is no failure.
+    hasLostOutput = code !== 'EPIPE' && code !== 'ECONNRESET';
+    if (hasLostOutput) shell.printError(`Cannot write the output (${code}).`);
+  });
   try {
     await shell.connect(server);
   } catch (error) {
@@ -104,39 +111,25 @@ async function runCli(args: readonly string[], version: string): Promise<number>
   await shell.close();
   // Ctrl-C is the normal way to end `watch`.
   const isWatchEnded = command[0] === 'watch' && stopped.reason === ShellExitCode.interrupted;
-  return isWatchEnded ? shell.exitCode : stopped.reason || shell.exitCode;
+  if (stopped.aborted && !isWatchEnded) return stopped.reason;
+  return hasLostOutput ? ShellExitCode.failure : shell.exitCode;
 }
 
-const BROKEN_PIPE_EXIT_CODE = 141;
-
-/**
- * Interrupts the shell on a signal, or when it cannot write its output.
- * @returns a signal that is then aborted, with the exit code as its reason
- */
-function stopWhenInterrupted(shell: Shell, isScript: boolean): AbortSignal {
+/** @returns a signal that is aborted when the process receives one, with the exit code as its reason */
+function stopOnSignal(shell: Shell): AbortSignal {
   const controller = new AbortController();
-  const stop = (exitCode: number): void => {
-    shell.interrupt(exitCode);
-    controller.abort(exitCode);
+  const stop = (name: NodeJS.Signals): void => {
+    shell.interrupt();
+    controller.abort(128 + constants.signals[name]);
     // Closing the session and flushing the output can block too.
-    setTimeout(() => process.exit(controller.signal.reason || shell.exitCode), 2 * INTERRUPT_GRACE_MS);
-  };
-  const onSignal = (name: NodeJS.Signals): void => {
-    stop(128 + constants.signals[name]);
+    setTimeout(() => process.exit(controller.signal.reason), 2 * INTERRUPT_GRACE_MS);
     process.once('exit', () => {
       // Node.js cannot exit while it is blocked on a file, such as a named pipe.
       const isBlocked = process.getActiveResourcesInfo().some((type) => type.startsWith('FSReq'));
       if (isBlocked) process.removeAllListeners(name).kill(process.pid, name);
     });
   };
-  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, onSignal);
-  process.stderr.once('error', () => stop(BROKEN_PIPE_EXIT_CODE));
-  process.stdout.once('error', ({ code }: NodeJS.ErrnoException) => {
-    const hasNoReader = code === 'EPIPE' || code === 'ECONNRESET';
-    if (!hasNoReader) process.stderr.write(`Cannot write the output (${code}).\n`);
-    // A single command prints only after its writes, so `| head` leaves nothing undone.
-    stop(!hasNoReader ? ShellExitCode.failure : isScript ? BROKEN_PIPE_EXIT_CODE : ShellExitCode.success);
-  });
+  for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, stop);
   return controller.signal;
 }
 

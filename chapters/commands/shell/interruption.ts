@@ -8,12 +8,6 @@ export const INTERRUPT_GRACE_MS = 1000;
 /** The reason of a command's aborted signal. */
 export class Interruption extends Error {
   override readonly name = 'Interruption';
-  readonly exitCode: number;
-
-  constructor(exitCode: number, message = 'Interrupted.') {
-    super(message);
-    this.exitCode = exitCode;
-  }
 }
 
 /**
@@ -24,8 +18,8 @@ export function untilAbandoned(command: Promise<void>, signal: AbortSignal, cloc
   return new Promise((resolve, reject) => {
     let timer: Timer | undefined;
     const unsubscribe = onAbort(signal, () => {
-      const message = 'Interrupted. Requests without a reply may still take effect.';
-      timer = clock?.schedule(INTERRUPT_GRACE_MS, () => reject(new Interruption(signal.reason.exitCode, message)));
+      const error = new Interruption('Interrupted. Requests without a reply may still take effect.');
+      timer = clock?.schedule(INTERRUPT_GRACE_MS, () => reject(error));
     });
     void command.then(resolve, reject).finally(() => {
       unsubscribe();

@@ -31,11 +31,12 @@ const ls: ShellCommand = {
     "lists a node's children; -s also prints its stat, -w sets a watch, -R lists the paths of the whole subtree",
   options: 's w R',
   minArgs: 1,
-  async run({ client, flags, args: [path = ''], print, watch, signal, progress }) {
+  async run({ client, flags, args: [path = ''], print, watch, signal, outputClosed, progress }) {
     if (flags.has('R')) {
       const paths: string[] = [];
       const onUnreadable = (_: string, error: unknown): null => progress.skip(error);
       for await (const node of walkSubtree(client, path, { watch: flags.has('w') && watch, signal, onUnreadable })) {
+        if (outputClosed.aborted) break;
         // Like Apache's shell, print all children of a node before any of their descendants.
         const children = node.children.map((name) => childPath(node.path, name));
         for (const nodePath of node.depth === 0 ? [path, ...children] : children) {

@@ -41,6 +41,8 @@ export interface CommandContext {
   readonly watch: Watcher;
   /** Aborted when the command is interrupted. A command with many requests checks it between them. */
   readonly signal: AbortSignal;
+  /** Aborted once the output cannot be written. A command that only prints then ends, and succeeds. */
+  readonly outputClosed: AbortSignal;
   readonly progress: Progress;
   readonly files: ShellFiles;
 }

@@ -92,6 +92,7 @@ export class Shell {
   private host = '';
   private printWatches: boolean;
   private interruptController = new AbortController();
+  private readonly outputController = new AbortController();
 
   constructor(options: ShellOptions) {
     this.options = options;
@@ -124,13 +125,15 @@ export class Shell {
     await client?.close();
   }
 
-  /**
-   * Interrupts the running command, which then reports what it has changed.
-   * @param exitCode the command's exit code; with `success`, it ends silently
-   */
-  interrupt(exitCode: number = ShellExitCode.interrupted): void {
-    this.interruptController.abort(new Interruption(exitCode));
+  /** Interrupts the running command, which then reports what it has changed. */
+  interrupt(): void {
+    this.interruptController.abort(new Interruption('Interrupted.'));
     this.interruptController = new AbortController();
+  }
+
+  /** Ends the commands that exist to print, now and from now on. All others still run. */
+  closeOutput(): void {
+    this.outputController.abort();
   }
 
   /** Adds a line to the history and executes it. */
@@ -154,8 +157,7 @@ export class Shell {
       if (progress.hasSkipped) this.fail(progress.summary, ShellExitCode.failure);
     } catch (error) {
       if (error instanceof Interruption) {
-        if (error.exitCode === ShellExitCode.success && !progress.hasSkipped) return;
-        this.fail(`${error.message} ${progress.summary}`.trimEnd(), error.exitCode || ShellExitCode.failure);
+        this.fail(`${error.message} ${progress.summary}`.trimEnd(), ShellExitCode.interrupted);
       } else {
         this.fail(error, ShellExitCode.failure);
         if (progress.mayHaveChanged) this.printError(`Stopped before the end. ${progress.summary}`);
@@ -215,6 +217,7 @@ export class Shell {
       printStderr,
       files,
       signal,
+      outputClosed: this.outputController.signal,
       progress,
       watch: (event) => this.printEvent(event),
       print: json ? () => {} : print,
@@ -222,7 +225,7 @@ export class Shell {
     });
     if (command.isStreaming) return;
     if (json) printJson(result ?? null);
-    if (signal.aborted) throw new Interruption(signal.reason.exitCode, 'Interrupted, but the command had finished.');
+    if (signal.aborted) throw new Interruption('Interrupted, but the command had finished.');
   }
 
   /** @returns the lines to print */

@@ -10,7 +10,7 @@ export const tree: ShellCommand = {
   usage: 'path',
   description: "draws a subtree, with a preview of each node's data",
   minArgs: 1,
-  async run({ client, args: [path = ''], print, signal, progress }) {
+  async run({ client, args: [path = ''], print, signal, outputClosed, progress }) {
     const nodes: { path: string; data: JsonData }[] = [];
     /** For each depth, whether the current node at that depth has a later sibling. */
     const hasNextSibling: boolean[] = [];
@@ -21,6 +21,7 @@ export const tree: ShellCommand = {
       progress.skip(error);
     };
     for await (const node of walkSubtree(client, path, { signal, onUnreadable })) {
+      if (outputClosed.aborted) break;
       const read = unreadablePaths.has(node.path) ? null : await getDataOrNull(client, node.path).catch(progress.skip);
       const data = read?.data ?? null;
       const laterSiblings = (unvisitedCounts[node.depth] ?? 0) - 1;

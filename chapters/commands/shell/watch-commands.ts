@@ -39,7 +39,8 @@ const watch: ShellCommand = {
   description: 'prints each change in a subtree, with the new data, until you press Ctrl-C',
   isStreaming: true,
   minArgs: 1,
-  async run({ client, args: [path = ''], print, printJson, signal, progress }) {
+  async run({ client, args: [path = ''], print, printJson, signal: interrupted, outputClosed, progress }) {
+    const signal = AbortSignal.any([interrupted, outputClosed]);
     try {
       for await (const { type, path: changedPath } of client.changes(path, { recursive: true, signal })) {
         if (changedPath === null) {

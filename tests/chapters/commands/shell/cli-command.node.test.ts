@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
-import { isWindows } from '#tests/harness/platform.node.js';
+import { isLinux, isWindows } from '#tests/harness/platform.node.js';
 import { spawnManaged } from '#tests/processes/child-process.node.js';
 import { programArguments } from '#tests/processes/zoowalk-process.node.js';
 
@@ -29,6 +29,12 @@ function spawnShell(...words: string[]): ChildProcessWithoutNullStreams {
   return spawnManaged(process.execPath, args, { stdio: 'pipe' }) as ChildProcessWithoutNullStreams;
 }
 
+/** @param script runs the shell as `"$@"` */
+function spawnInBash(script: string): ChildProcessWithoutNullStreams {
+  const args = ['-c', script, 'bash', process.execPath, ...programArguments(), 'cli', '-server', server.connectString];
+  return spawnManaged('bash', args, { stdio: 'pipe' }) as ChildProcessWithoutNullStreams;
+}
+
 test.skipIf(isWindows).each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
@@ -43,15 +49,28 @@ test.skipIf(isWindows).each([
   expect([await client.exists('/mine'), await client.exists('/later')]).toEqual([null, null]);
 });
 
-test.each([
-  [['watch', '/a'], 0],
-  [[], 141],
-])('the command %j stops when its output has no reader', async (words, exitCode) => {
-  const child = spawnShell(...words);
+test('a single watch ends when its output has no reader', async () => {
+  const child = spawnShell('watch', '/a');
   child.stdout.destroy();
-  child.stdin.write('watch /a\ncreate /later\n');
+  expect(await once(child, 'exit')).toEqual([0, null]);
+});
+
+test.each([
+  ['stdout', ['watch /a', 'ls -R /', 'watch /a'], 'ls /', 0],
+  ['stderr', ['get /nothing', 'ls /'], 'get /nothing', 1],
+] as const)('a script runs to its end when %s has no reader', async (stream, firstLines, lastLine, exitCode) => {
+  const child = spawnShell();
+  child[stream].destroy();
+  child.stdin.end([...firstLines, `create /${stream}`, lastLine].join('\n'));
   expect(await once(child, 'exit')).toEqual([exitCode, null]);
-  expect(await client.exists('/later')).toBeNull();
+  expect(await client.exists(`/${stream}`)).not.toBeNull();
+});
+
+test.runIf(isLinux)('a script whose output is lost to a full disk runs to its end, and fails', async () => {
+  const child = spawnInBash('exec "$@" > /dev/full');
+  child.stdin.end('ls /\nls /\ncreate /full\n');
+  const [errors, exit] = await Promise.all([text(child.stderr), once(child, 'exit')]);
+  expect([errors, exit]).toEqual(['Cannot write the output (ENOSPC).\nCreated /full\n', [1, null]]);
 });
 
 test.each([

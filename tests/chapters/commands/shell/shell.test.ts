@@ -189,6 +189,25 @@ test.each([
   expect(await execute(shell, 'ls /stop/a', 'ls /stop-copy/a/b', 'ls /zookeeper/quota')).toEqual(['[b]', '[]']);
 });
 
+test.each(['ls -R', 'tree'])('%s ends when the output is closed, and succeeds', async (command) => {
+  const shell = await open();
+  await execute(shell, 'create /head', 'create /head/a', 'create /head/a/unseen');
+  await beforeRequest(shell, '/head/a', () => shell.closeOutput());
+  expect((await execute(shell, `${command} /head`)).join()).not.toContain('unseen');
+  expect([stderr, shell.exitCode]).toEqual([[], 0]);
+});
+
+test('a closed output does not end a recursive write', async () => {
+  const shell = await open();
+  const file = join(directory, 'unread.jsonl');
+  await execute(shell, 'create /unread', 'create /unread/a', 'create /unread/a/b');
+  await beforeRequest(shell, '/unread/a', () => shell.closeOutput());
+  await execute(shell, `export /unread ${file}`, 'deleteall /unread', `import ${file}`);
+  await execute(shell, 'setAcl -R /unread world:anyone:r');
+  expect(await execute(shell, 'getAcl /unread/a/b')).toContain(': r');
+  expect(stderr).toEqual([`Exported 3 nodes to ${file}`, 'Imported 3 nodes to /unread']);
+});
+
 test('setAcl -R continues after a node that another client deletes', async () => {
   const [shell, other] = [await open(), await open()];
   await execute(other, 'create /race', 'create -e /race/a', 'create /race/b');
