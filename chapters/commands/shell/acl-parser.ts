@@ -2,6 +2,7 @@
 import type { ACL } from '#05-jute/records/data.js';
 import { formatPerms, PERMISSION_LETTERS } from '#06-network-protocol/znode/acls.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
+import { checkedText } from '#commands/shell/data-format.js';
 
 /**
  * @throws {CommandLineError} if any entry is invalid. Apache's shell skips invalid entries and applies the rest.
@@ -14,7 +15,7 @@ export function parseAcl(text: string): ACL[] {
 /** @throws {CommandLineError} if the entry is invalid */
 export function parseAclEntry(entry: string): ACL {
   // The ID may contain colons: a digest has one, and an IPv6 address has several.
-  const [, scheme, id, letters] = /^([^:]*):(.*):([^:]*)$/s.exec(entry) ?? [];
+  const [, scheme, id, letters] = /^([^:]*):(.*):([^:]*)$/s.exec(checkedText(entry)) ?? [];
   const perms = [...(letters ?? '?')].map(
     (letter) => PERMISSION_LETTERS[letter as keyof typeof PERMISSION_LETTERS] ?? Number.NaN,
   );

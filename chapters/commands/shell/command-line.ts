@@ -12,22 +12,24 @@ export interface ParsedArgs {
   readonly args: readonly string[];
 }
 
+/** Only ASCII whitespace separates words, because that is all that `\s` matches in Java. */
+const WORD = /"([^"]*)"\s?|'([^']*)'\s?|[^"' \t-\r][^ \t-\r]*/g;
+export const UNICODE_WORD = /"([^"]*)"|'([^']*)'|[^"'\s]\S*/g;
+
 /**
- * Splits a line at ASCII whitespace, which is all that `\s` matches in Java. A token that starts with a quote extends to
- * the matching quote, and both quotes are removed.
+ * Splits a line into words. A word that starts with a quote extends to the matching quote, and both quotes are removed.
+ * A quote without a match is dropped.
  *
- * @throws {CommandLineError} if that quote is missing or is not at the end of a word
  * @apache ZooKeeperMain.MyCommandOptions#parseCommand
  */
-export function tokenize(line: string): string[] {
-  return [...line.matchAll(/(?:"([^"]*)"|'([^']*)')(?![^ \t-\r])|[^ \t-\r]+/g)].map(([word, double, single]) => {
-    const quoted = double ?? single;
-    if (quoted === undefined && /^["']/.test(word)) {
-      throw new CommandLineError(`The quote at ${word} must be closed at the end of a word.`);
-    }
-    return quoted ?? word;
-  });
-}
+export const tokenize = (line: string, pattern = WORD): string[] =>
+  Array.from(line.trimStart().matchAll(pattern), ([word, double, single]) => double ?? single ?? word);
+
+/** Whether a word starts with a quote that is not closed at the end of a word. */
+export const hasStrayQuote = (line: string): boolean =>
+  /["']/.test(line.replaceAll(/(?:"[^"]*"|'[^']*')(?!\S)|[^"'\s][^ \t-\r]*/g, ''));
+
+export const isInteger = (word: string): boolean => /^-?\d+$/.test(word);
 
 /**
  * Separates options from positional arguments, in any order. Negative numbers and everything after `--` are positional.
@@ -41,14 +43,16 @@ export function parseArgs(words: readonly string[], optionSpec: string): ParsedA
   const rest = words.values();
   for (const token of rest) {
     if (token === '--') return { flags, args: [...positionals, ...rest] };
-    if (!/^-./.test(token) || /^-\d+$/.test(token)) positionals.push(token);
+    if (!/^-./.test(token) || isInteger(token)) positionals.push(token);
     else readOption(token, rest);
   }
   return { flags, args: positionals };
 
   function readOption(token: string, remaining: Iterator<string, undefined>): void {
     const [, name = '', inlineValue] = /^--?([^=]*)(?:=(.*))?$/s.exec(token) ?? [];
-    if (inlineValue !== undefined && !takesValue.get(name)) throw new CommandLineError(`Unknown option ${token}.`);
+    // `-e=false` must not turn the option on.
+    const isOn = /^(true|yes|y|on|1)$/i.test(inlineValue ?? 'on');
+    if (!isOn && !takesValue.get(name)) throw new CommandLineError(`Unknown option ${token}.`);
     if (!takesValue.has(name)) {
       // Single-letter flags can be combined, as in -se.
       const letters = [...name];

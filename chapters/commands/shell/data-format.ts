@@ -15,24 +15,25 @@ export const dataToJson = (data: Buffer | null): JsonData =>
   data === null ? null : isUtf8(data) ? data.toString() : { base64: data.toString('base64') };
 
 /** @throws {CommandLineError} if the data cannot be stored exactly */
-export function dataFromJson(data: JsonData): Buffer | string | null {
+export function dataFromJson(data: JsonData, warn: (message: string) => void): Buffer | string | null {
   if (data === null) return null;
-  return typeof data === 'string' ? checkedText(data) : decodeBase64(data.base64);
+  return typeof data === 'string' ? checkedText(data) : decodeBase64(data.base64, warn);
 }
 
 /**
- * Accepts the URL-safe alphabet, missing padding, and whitespace, which the `base64` program inserts.
- * @throws {CommandLineError} for anything else that `Buffer.from` would silently drop
+ * Accepts the URL-safe alphabet, any padding, and whitespace, which the `base64` program inserts.
+ * @throws {CommandLineError} if `Buffer.from` would silently drop some of the data
  */
-export function decodeBase64(text: string): Buffer {
-  const joined = text
-    .replaceAll(/[ \t\r\n]/g, '')
-    .replaceAll('-', '+')
-    .replaceAll('_', '/');
-  const data = Buffer.from(joined, 'base64');
-  const encoded = data.toString('base64');
-  if (joined === encoded || joined === encoded.replaceAll('=', '')) return data;
-  throw new CommandLineError('The data is not valid base64.');
+export function decodeBase64(text: string, warn: (message: string) => void): Buffer {
+  const data = Buffer.from(text, 'base64');
+  const given = text.replaceAll(/[\s=]/g, '').replaceAll('-', '+').replaceAll('_', '/');
+  const encoded = data.toString('base64').replaceAll('=', '');
+  if (given === encoded) return data;
+  const hasOnlyStrayCharacters = encoded !== '' && given.replaceAll(/[^\w+/]/g, '') === encoded;
+  const hasOnlyStrayBits = !/[^\w+/=-]/.test(text) && given.length === encoded.length;
+  if (!hasOnlyStrayCharacters && !hasOnlyStrayBits) throw new CommandLineError('The data is not valid base64.');
+  warn('ignored stray characters or bits in the base64 data.');
+  return data;
 }
 
 /** Decodes UTF-8, and marks invalid bytes so that `checkedText` rejects the text that contains them. */

@@ -13,6 +13,7 @@ const LIMIT_FLAGS = { n: 'count', b: 'bytes', N: 'countHardLimit', B: 'byteHardL
 
 const limitsPath = (path: string): string => `${QUOTA_PATH}${path}/${LIMITS_NODE}`;
 const statsPath = (path: string): string => `${QUOTA_PATH}${path}/${STATS_NODE}`;
+const outsideChroot = (chroot: string): string => `${QUOTA_PATH} is outside the chroot ${chroot}. Connect without one.`;
 
 /** Includes all four limits, in the format of Apache's shell. */
 const formatLimits = ({ count, bytes, byteHardLimit, countHardLimit }: StatsTrack): string =>
@@ -26,7 +27,7 @@ const setquota: ShellCommand = {
   minArgs: 1,
   maxArgs: 1,
   async run({ client, chroot, flags, args: [path = ''], print, signal }) {
-    checkNoChroot(chroot);
+    if (chroot !== '') throw new CommandLineError(outsideChroot(chroot));
     const limits = parseLimitFlags(flags);
     if (path.startsWith(QUOTA_PATH)) throw new CommandLineError(`Cannot set a quota under ${QUOTA_PATH}.`);
     if ((await client.exists(path)) === null) throw new CommandLineError(`${path} does not exist.`);
@@ -64,17 +65,13 @@ function parseLimitFlags(flags: Flags): Partial<StatsTrack> {
         `-${flag} must be a ${name.startsWith('count') ? 'positive' : 'non-negative'} integer, not ${value}.`,
       );
     }
-    if (!Number.isSafeInteger(Number(value))) {
-      throw new CommandLineError(`-${flag} must be at most ${Number.MAX_SAFE_INTEGER}, not ${value}.`);
+    if (`${Number(value)}` !== `${BigInt(value)}` || BigInt(value) >= 2n ** 63n) {
+      throw new CommandLineError(`-${flag} is too large to store exactly: ${value}.`);
     }
     limits[name] = Number(value);
   }
   if (Object.keys(limits).length === 0) throw new CommandLineError('Specify a limit with -n, -b, -N or -B.');
   return limits;
-}
-
-function checkNoChroot(chroot: string): void {
-  if (chroot !== '') throw new CommandLineError(`${QUOTA_PATH} is outside the chroot ${chroot}. Connect without one.`);
 }
 
 /** Only the nearest quota is charged, so a nested quota would hide its usage from the outer one. */
@@ -96,8 +93,8 @@ const listquota: ShellCommand = {
   usage: 'path',
   description: 'shows the quota of a path and its current usage',
   minArgs: 1,
-  async run({ client, chroot, args: [path = ''], print, printStderr }) {
-    checkNoChroot(chroot);
+  async run({ client, chroot, args: [path = ''], print, printStderr, warn }) {
+    if (chroot !== '') warn(outsideChroot(chroot));
     printStderr(`absolute path is ${limitsPath(path)}`);
     const limits = await readTextOrNull(client, limitsPath(path));
     if (limits === null) {
@@ -118,8 +115,8 @@ const delquota: ShellCommand = {
   options: 'n b N B',
   minArgs: 1,
   maxArgs: 1,
-  async run({ client, chroot, flags, args: [path = ''], print, signal }) {
-    checkNoChroot(chroot);
+  async run({ client, chroot, flags, args: [path = ''], print, signal, warn }) {
+    if (chroot !== '') warn(outsideChroot(chroot));
     const limits = await readTextOrNull(client, limitsPath(path));
     signal.throwIfAborted();
     if (limits === null) {

@@ -3,11 +3,10 @@ import { Buffer } from 'node:buffer';
 import type { Key } from 'node:readline';
 import { createInterface } from 'node:readline/promises';
 import { styleText } from 'node:util';
-import { decodeText, markInvalidBytes } from '#commands/shell/data-format.js';
+import { decodeText } from '#commands/shell/data-format.js';
 import type { Shell } from '#commands/shell/shell.js';
 import { escapeControlCharacters } from '#runtime/printable.js';
 
-const BYTE_ORDER_MARK = /^\ufeff/;
 const CLEAR_LINE = '\r\u001b[K';
 
 /** Newer versions of readline end a line at these characters, so the line holds a lone surrogate in their place. */
@@ -23,10 +22,7 @@ export async function runRepl(shell: Shell, stopped: AbortSignal): Promise<void>
   // Read bytes, because readline would hide invalid UTF-8, and its newer versions end a line at U+2028.
   if (!isTerminal) process.stdin.setEncoding('latin1');
   const decode = (line: string): string =>
-    (isTerminal ? markInvalidBytes(restoreSeparators(line)) : decodeText(Buffer.from(line, 'latin1'))).replace(
-      BYTE_ORDER_MARK,
-      '',
-    );
+    isTerminal ? restoreSeparators(line) : decodeText(Buffer.from(line, 'latin1'));
   const input = createInterface({
     input: process.stdin,
     ...(isTerminal && {

@@ -1,8 +1,8 @@
-/** The interface that every shell command implements. */
+/** The interface that every shell command implements, and the check of a command's arguments. */
 
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import type { Flags } from '#commands/shell/command-line.js';
+import { CommandLineError, type Flags, type ParsedArgs, parseArgs } from '#commands/shell/command-line.js';
 import type { Progress } from '#commands/shell/progress.js';
 
 export interface ShellCommand {
@@ -13,8 +13,10 @@ export interface ShellCommand {
   readonly options?: string;
   /** The number of required positional arguments. Default: 0. */
   readonly minArgs?: number;
-  /** The most positional arguments. A write sets it, because a surplus word is usually part of an unquoted value. */
+  /** The most positional arguments. Surplus words are ignored, with a warning if this is set. */
   readonly maxArgs?: number;
+  /** Whether the surplus words look like the rest of a value. The command is then refused. */
+  readonly isCutShort?: (surplus: string) => boolean;
   /** Whether the command streams results through `printJson` instead of returning one. */
   readonly isStreaming?: true;
   /**
@@ -23,6 +25,23 @@ export interface ShellCommand {
    */
   readonly run: (context: CommandContext) => Promise<unknown>;
 }
+
+/**
+ * @returns also the surplus words, up to a `#`: Apache's shell ignores them, so scripts use them as comments
+ * @throws {CommandLineError} if the words do not fit the command
+ */
+export function parseCommand(name: string, command: ShellCommand, words: readonly string[]): ParsedCommand {
+  const { flags, args } = parseArgs(words, command.options ?? '');
+  if (args.length < (command.minArgs ?? 0)) throw new CommandLineError(`${name} ${command.usage}`);
+  const surplus = args
+    .slice(command.maxArgs ?? args.length)
+    .join(' ')
+    .replace(/(^| )#.*/s, '');
+  if (surplus === '' || !command.isCutShort?.(surplus)) return { flags, args, surplus };
+  throw new CommandLineError('Too many arguments. Quote a value with spaces, and join a list with commas.');
+}
+
+type ParsedCommand = ParsedArgs & { readonly surplus: string };
 
 /** The arguments and services that a command receives. */
 export interface CommandContext {
@@ -35,8 +54,9 @@ export interface CommandContext {
   readonly print: (line: string) => void;
   /** Prints one value of a streaming command. Does nothing outside JSON mode. */
   readonly printJson: (value: unknown) => void;
-  /** Prints a warning or a status message. */
+  /** Prints a status message. */
   readonly printStderr: (line: string) => void;
+  readonly warn: (message: string) => void;
   /** The watcher for watches that a command sets. It prints their events. */
   readonly watch: Watcher;
   /** Aborted when the command is interrupted. A command with many requests checks it between them. */

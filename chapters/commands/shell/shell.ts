@@ -8,15 +8,14 @@
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { CommandLineError, parseArgs, tokenize } from '#commands/shell/command-line.js';
-import { checkedText } from '#commands/shell/data-format.js';
+import { CommandLineError, hasStrayQuote, isInteger, tokenize, UNICODE_WORD } from '#commands/shell/command-line.js';
 import { errorToJson, formatShellError } from '#commands/shell/error-format.js';
 import { importExportCommands } from '#commands/shell/import-export-commands.js';
 import { Interruption, untilAbandoned } from '#commands/shell/interruption.js';
 import { Progress } from '#commands/shell/progress.js';
 import { quotaCommands } from '#commands/shell/quota-commands.js';
 import { readCommands } from '#commands/shell/read-commands.js';
-import type { ShellCommand, ShellFiles } from '#commands/shell/shell-command.js';
+import { parseCommand, type ShellCommand, type ShellFiles } from '#commands/shell/shell-command.js';
 import { childPath } from '#commands/shell/subtree-walk.js';
 import { tree } from '#commands/shell/tree-command.js';
 import { watchCommands } from '#commands/shell/watch-commands.js';
@@ -82,6 +81,15 @@ const isQuitCommand = (name: string): boolean => name === 'quit' || name === 'ex
 const isBuiltin = (name: string): name is BuiltinCommand =>
   Object.hasOwn(BUILTIN_COMMANDS, name) && !isQuitCommand(name);
 
+function isValidCommand([name = '', ...rest]: readonly string[]): boolean {
+  const command = COMMANDS.get(name);
+  try {
+    return command ? !/^\s+\//.test(parseCommand(name, command, rest).args[0] ?? '') : COMMAND_NAMES.includes(name);
+  } catch {
+    return false;
+  }
+}
+
 export class Shell {
   /** The exit code of the last command. `quit` does not change it. */
   exitCode: number = ShellExitCode.success;
@@ -138,22 +146,27 @@ export class Shell {
 
   /** Adds a line to the history and executes it. */
   async executeLine(line: string): Promise<void> {
-    if (/^[ \t-\r]*$/.test(line)) return;
+    if (line.trim() === '') return;
     this.lines.push(line);
-    await this.execute(() => tokenize(line));
+    await this.run(this.split(line));
+  }
+
+  private split(line: string): string[] {
+    if (hasStrayQuote(line)) this.warn('ignored a quote that is not closed at the end of a word.');
+    const [words, unicodeWords] = [tokenize(line), tokenize(line, UNICODE_WORD)];
+    // A command that was copied from a web page may have no-break spaces between its words.
+    if (isValidCommand(words) || !isValidCommand(unicodeWords)) return words;
+    this.warn('took a space that is not ASCII for the end of a word.');
+    return unicodeWords;
   }
 
   /** Executes a tokenized command and sets `exitCode`. */
-  run(words: readonly string[]): Promise<void> {
-    return this.execute(() => words);
-  }
-
-  private async execute(parse: () => readonly string[]): Promise<void> {
+  async run(words: readonly string[]): Promise<void> {
     const { signal } = this.interruptController;
     const clock = this.client?.world.clock;
     const progress = new Progress(signal, (error) => this.printError(error));
     try {
-      await untilAbandoned(this.dispatch(parse().map(checkedText), progress), signal, clock);
+      await untilAbandoned(this.dispatch(words, progress), signal, clock);
       if (progress.hasSkipped) this.fail(progress.summary, ShellExitCode.failure);
     } catch (error) {
       if (error instanceof Interruption) {
@@ -193,6 +206,10 @@ export class Shell {
     this.options.printStderr(this.options.json ? JSON.stringify(errorToJson(error)) : formatShellError(error));
   }
 
+  warn(warning: string): void {
+    this.options.printStderr(this.options.json ? JSON.stringify({ warning }) : `Warning: ${warning}`);
+  }
+
   private async runCommand(
     name: string,
     command: ShellCommand,
@@ -201,12 +218,11 @@ export class Shell {
   ): Promise<void> {
     const { json, print, printStderr, files } = this.options;
     const { signal } = this.interruptController;
-    const { flags, args } = parseArgs(rest, command.options ?? '');
-    if (args.length < (command.minArgs ?? 0)) throw new CommandLineError(`${name} ${command.usage}`);
-    // Apache's shell ignores surplus words, so scripts use them as comments.
-    if (args[command.maxArgs ?? args.length]?.startsWith('#') === false) {
-      throw new CommandLineError(`Too many arguments; quote any that contain spaces. Usage: ${name} ${command.usage}`);
-    }
+    const { flags, args, surplus } = parseCommand(name, command, rest);
+    if (isInteger(surplus) && command.options?.includes('v:'))
+      this.warn(`ignored ${surplus}. Use -v to check a version, or quotes to join words.`);
+    // These words are not shown, because they may be part of a password.
+    else if (surplus !== '') this.warn('ignored the surplus words. Quote an argument that contains spaces.');
     if (this.client === null) throw new CommandLineError('Not connected');
     const printJson = (value: unknown): void => print(JSON.stringify(value));
     const result = await command.run({
@@ -215,6 +231,7 @@ export class Shell {
       flags,
       args,
       printStderr,
+      warn: (message) => this.warn(message),
       files,
       signal,
       outputClosed: this.outputController.signal,
@@ -250,7 +267,7 @@ export class Shell {
     // The last history entry is this redo itself.
     if (line === undefined || Number(historyIndex) === this.lines.length - 1)
       throw new CommandLineError('Command index out of range');
-    const words = tokenize(line).map(checkedText);
+    const words = this.split(line);
     if (words[0] === 'redo') throw new CommandLineError('No redoing redos');
     this.lines[this.lines.length - 1] = line;
     await this.dispatch(words, progress);

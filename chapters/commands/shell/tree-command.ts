@@ -1,6 +1,7 @@
 /** The `tree` command, which draws a subtree. */
 import type { Buffer } from 'node:buffer';
 import { dataToJson, type JsonData } from '#commands/shell/data-format.js';
+import { formatShellError } from '#commands/shell/error-format.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
 import { getDataOrNull, walkSubtree } from '#commands/shell/subtree-walk.js';
 
@@ -10,7 +11,7 @@ export const tree: ShellCommand = {
   usage: 'path',
   description: "draws a subtree, with a preview of each node's data",
   minArgs: 1,
-  async run({ client, args: [path = ''], print, signal, outputClosed, progress }) {
+  async run({ client, args: [path = ''], print, signal, outputClosed, progress, warn }) {
     const nodes: { path: string; data: JsonData }[] = [];
     /** For each depth, whether the current node at that depth has a later sibling. */
     const hasNextSibling: boolean[] = [];
@@ -18,7 +19,8 @@ export const tree: ShellCommand = {
     const unreadablePaths = new Set<string>();
     const onUnreadable = (unreadable: string, error: unknown): void => {
       unreadablePaths.add(unreadable);
-      progress.skip(error);
+      if (unreadable === path) progress.skip(error);
+      else warn(formatShellError(error));
     };
     for await (const node of walkSubtree(client, path, { signal, onUnreadable })) {
       if (outputClosed.aborted) break;

@@ -2,11 +2,13 @@
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { ANY_VERSION } from '#10-client-cnxn/zookeeper.js';
 import { parseAcl } from '#commands/shell/acl-parser.js';
-import { CommandLineError, type Flags } from '#commands/shell/command-line.js';
-import { decodeBase64, formatData } from '#commands/shell/data-format.js';
+import { CommandLineError, type Flags, isInteger } from '#commands/shell/command-line.js';
+import { checkedText, decodeBase64, formatData } from '#commands/shell/data-format.js';
 import { deleteSubtree, setSubtreeAcl } from '#commands/shell/recursive-writes.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
 import { formatStat, statToJson } from '#commands/shell/stat-printer.js';
+
+const isAclEntry = (surplus: string): boolean => /:.*:/.test(surplus);
 
 const create: ShellCommand = {
   usage: '[-s] [-e] [-c] [-t ttl] path [data] [acl]',
@@ -14,8 +16,9 @@ const create: ShellCommand = {
   options: 's e c t:',
   minArgs: 1,
   maxArgs: 3,
+  isCutShort: isAclEntry,
   async run({ client, flags, args: [path = '', data = null, acl], printStderr }) {
-    const created = await client.create(path, data, {
+    const created = await client.create(path, data && checkedText(data), {
       mode: parseCreateMode(flags),
       ...(acl !== undefined && { acl: parseAcl(acl) }),
       ...(flags.has('t') && { ttlMs: parseIntegerFlag(flags, 't') }),
@@ -47,8 +50,10 @@ const set: ShellCommand = {
   options: 's v: b',
   minArgs: 2,
   maxArgs: 2,
-  async run({ client, flags, args: [path = '', text = ''], print }) {
-    const data = flags.has('b') ? decodeBase64(text) : text;
+  // ZooKeeper 3.4 took the version after the data.
+  isCutShort: (surplus) => !isInteger(surplus),
+  async run({ client, flags, args: [path = '', text = ''], print, warn }) {
+    const data = flags.has('b') ? decodeBase64(text, warn) : checkedText(text);
     const stat = await client.setData(path, data, parseVersionFlag(flags));
     if (flags.has('s')) print(formatStat(stat));
     return statToJson(stat);
@@ -83,6 +88,7 @@ const setAcl: ShellCommand = {
   options: 's v: R',
   minArgs: 2,
   maxArgs: 2,
+  isCutShort: isAclEntry,
   async run(context) {
     const { client, flags, args, print, progress } = context;
     const [path = '', text = ''] = args;
@@ -114,6 +120,7 @@ const reconfig: ShellCommand = {
   description: "changes the ensemble's membership, completely (-file, -members) or incrementally (-add, -remove)",
   options: 's v: file: members: add: remove:',
   maxArgs: 0,
+  isCutShort: (surplus) => /^(,|\d|server\.)/.test(surplus),
   async run({ client, flags, print, files, signal }) {
     const splitServers = (text: string | undefined): string[] | undefined => text?.split(/,(?=server\.)/);
     const [file, members, joining, leaving] = ['file', 'members', 'add', 'remove'].map((name) => flags.get(name));
@@ -144,7 +151,7 @@ const parseVersionFlag = (flags: Flags): number => (flags.has('v') ? parseIntege
 
 function parseIntegerFlag(flags: Flags, name: string): number {
   const text = flags.get(name) ?? '';
-  if (!/^-?\d+$/.test(text)) throw new CommandLineError(`-${name} must be an integer, not ${text}.`);
+  if (!isInteger(text)) throw new CommandLineError(`-${name} must be an integer, not ${text}.`);
   return Number(text);
 }
 

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
+import { cliCommand } from '#commands/shell/cli-command.node.js';
 import { isLinux, isWindows } from '#tests/harness/platform.node.js';
 import { spawnManaged } from '#tests/processes/child-process.node.js';
 import { programArguments } from '#tests/processes/zoowalk-process.node.js';
@@ -73,10 +74,26 @@ test.runIf(isLinux)('a script whose output is lost to a full disk runs to its en
   expect([errors, exit]).toEqual(['Cannot write the output (ENOSPC).\nCreated /full\n', [1, null]]);
 });
 
+test.runIf(isLinux).each([
+  ['\\351', 'not valid UTF-8', 'old'],
+  ['\\357\\277\\275', 'Warning: an argument contains U+FFFD', '\ufffd'],
+])('the bytes %s in an argument are stored exactly or refused', async (bytes, message, expected) => {
+  await client.setData('/a', 'old');
+  const child = spawnInBash(`exec "$@" set /a $'${bytes}'`);
+  expect(await text(child.stderr)).toContain(message);
+  expect(String((await client.getData('/a')).data)).toBe(expected);
+});
+
+test('a leading -- is dropped, and -h right after a command asks for help', () => {
+  expect(cliCommand(() => {}, '').parseOptions(['--', '-r', 'ls', '-h'])).toEqual({
+    operands: ['-r', 'ls', '-h'],
+    unknown: ['-h'],
+  });
+});
+
 test.each([
   ['a script with a BOM and CRLF', [], Buffer.from('\ufeffset /a é\u2028\ufffd\r\n'), 'é\u2028\ufffd'],
   ['a script in Latin-1', [], Buffer.from('set /a café\n', 'latin1'), 'old'],
-  ['an argument that Node.js could not decode', ['set', '/a', 'caf\ufffd'], '', 'old'],
   ['an argument that looks like a request for help', ['set', '/a', '--', '-h'], '', '-h'],
 ])('the value in %s is stored exactly or refused', async (_, words, script, expected) => {
   await client.setData('/a', 'old');

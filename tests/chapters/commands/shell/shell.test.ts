@@ -87,6 +87,7 @@ test('tree prints a subtree and marks unreadable nodes', async () => {
     '├─ b',
     '└─ c  (no read permission)',
   ]);
+  expect([stderr.at(-1), shell.exitCode]).toEqual(['Warning: Insufficient permission : /t/c', 0]);
   await execute(shell, 'tree /nothing');
   expect(stderr.at(-1)).toBe('Node does not exist: /nothing');
   expect(shell.exitCode).toBe(1);
@@ -235,7 +236,7 @@ const denied = (...paths: string[]): string[] => paths.map((path) => `Insufficie
 
 test.each([
   ['ls -R /', [...denied('/b', '/c'), 'Skipped 2 nodes.']],
-  ['tree /', [...denied('/b', '/c'), 'Skipped 2 nodes.']],
+  ['tree /c', [...denied('/c'), 'Skipped 1 node.']],
   ['export / FILE', [...denied('/b', '/c'), 'FILE was not written.']],
   ['setAcl -R / world:anyone:r', [...denied('/a', '/c'), 'Changed the ACL of 7 nodes. Skipped 2 nodes.']],
   ['deleteall /', denied('/b', '/c')],
@@ -258,27 +259,43 @@ test("a copy between chroots includes the root's data and a node named zookeeper
   const file = join(directory, 'chroot.jsonl');
   await execute(shell, 'create /from top', 'create /from/zookeeper z', 'create /empty', 'create /used mine');
   await execute(shell, `connect ${server.connectString}/from`, `export / ${file}`, 'setquota -n 5 /zookeeper');
-  expect(stderr.at(-1)).toContain('is outside the chroot /from');
+  expect([stderr.at(-1), shell.exitCode]).toEqual([expect.stringContaining('is outside the chroot /from'), 1]);
+  for (const line of ['listquota /zookeeper', 'delquota /zookeeper']) {
+    stderr.length = 0;
+    await execute(shell, line);
+    expect([stderr[0], shell.exitCode]).toEqual([expect.stringMatching(/^Warning: .* outside the chroot/), 0]);
+  }
   for (const [chroot, expected] of [
     ['/empty', ['top', 'z']],
     ['/missing/too', ['top', 'z']],
-    ['/used', ['mine']],
+    ['/used', ['mine', 'z']],
   ] as const) {
     await execute(shell, `connect ${server.connectString}${chroot}`, `import ${file}`);
     expect(await execute(shell, 'get /', 'get /zookeeper')).toEqual(expected);
   }
+  expect(stderr.at(-2)).toBe('Warning: / keeps its data. Use -f to overwrite it.');
 });
 
 test.each([
   ['set /v two words', 'Too many arguments'],
-  ['deleteall /v 2', 'Too many arguments'],
-  ['set /v "open', 'must be closed'],
-  ["set /v 'it''s'", 'must be closed'],
-  ['set /v x -s=y', 'Unknown option'],
+  ['set /v room 101 east', 'Too many arguments'],
+  ['set /v "two words', 'Too many arguments'],
+  ["set /v 'it''s'", 'Too many arguments'],
+  ['set /v "{"a":1}"', 'Too many arguments'],
+  ['set /v\u00a0two\u00a0words', 'path data'],
+  ['setAcl /v world:anyone:a ip:::1:r', 'Too many arguments'],
+  ['create /v/a x world:anyone:a ip:::1:r', 'Too many arguments'],
+  ['reconfig -remove 3 4', 'Too many arguments'],
+  ['reconfig -members server.1=a:1:2 server.2=b:1:2', 'Too many arguments'],
+  ['set /v x -s=false', 'Unknown option'],
   ['set /v \ud800', 'not valid UTF-8'],
-  ['set -b /v a!Gk', 'not valid base64'],
+  ['create /v/a \ud800', 'not valid UTF-8'],
+  ['setAcl /v digest:\ud800:h:r', 'not valid UTF-8'],
+  ['set -b /v "hello world"', 'not valid base64'],
+  ['set -b /v !!!', 'not valid base64'],
   ['set -b /v aGk=aGk=', 'not valid base64'],
-  ['setquota -b 9223372036854775807 /v', 'must be at most'],
+  ['setquota -b 9223372036854775807 /v', 'too large'],
+  ['setquota -b 10000000000000000000 /v', 'too large'],
   ['"\\ud800"', 'not valid UTF-8'],
   ['{"base64":"a"}', 'not valid base64'],
 ])('%s is refused before anything changes', async (input, error) => {
@@ -290,10 +307,61 @@ test.each([
   expect(await execute(shell, 'get /v')).toEqual(['old']);
 });
 
-test('a write accepts a trailing comment, and URL-safe base64', async () => {
+const VERSION_WARNING = 'Use -v to check a version';
+const SURPLUS_WARNING = 'ignored the surplus words';
+let nodeCount = 0;
+
+/** Runs a line on a new node `@`, and expects success with the given warning, or with none. */
+async function expectSuccess(shell: Shell, line: string, warning: string | null): Promise<string> {
+  const path = `/node${nodeCount++}`;
+  await execute(shell, `create ${path} old`);
+  stderr.length = 0;
+  await execute(shell, line.replace('@', path).replace('FILE', join(directory, 'surplus.jsonl')));
+  const warnings = stderr.filter((each) => each.startsWith('Warning: '));
+  expect([warnings, shell.exitCode]).toEqual([warning === null ? [] : [expect.stringContaining(warning)], 0]);
+  return path;
+}
+
+test.each([
+  ['set @ new 0', VERSION_WARNING],
+  ['set @ new 7 # a stale version', VERSION_WARNING],
+  ['set @ "new" -1', VERSION_WARNING],
+  ['set @ new ""', null],
+  ['set @ new # caf\udcff', null],
+  ['set @ new -s=true', null],
+  ['set @ "new', 'ignored a quote'],
+  ['set "@"new', 'ignored a quote'],
+  ['\u3000set @ "new"\u00a0', null],
+  ['set\u00a0@\u00a0new', 'not ASCII'],
+  ['set @\u3000new', 'not ASCII'],
+  ['set \u00a0@ new', 'not ASCII'],
+  ['set -b @ bmV3==', null],
+  ['set -b @ bmV3%', 'base64'],
+])('%j stores its value', async (line, warning) => {
   const shell = await open();
-  await execute(shell, 'create /lenient', 'set -b /lenient Pz8_Pj4- # a comment');
-  expect(await execute(shell, 'get /lenient')).toEqual(['???>>>']);
+  expect(await execute(shell, `get ${await expectSuccess(shell, line, warning)}`)).toEqual(['new']);
+});
+
+test.each([
+  ['delete @ 7', VERSION_WARNING, 'stat', 'Node does not exist'],
+  ['deleteall @ 0', SURPLUS_WARNING, 'stat', 'Node does not exist'],
+  ['setAcl @ world:anyone:ra 7', VERSION_WARNING, 'getAcl', ': ra'],
+  ['create @/a x world:anyone:r 0', SURPLUS_WARNING, 'ls', '[a]'],
+  ['setquota -n 5 @ x', SURPLUS_WARNING, 'listquota', 'count=5'],
+  ['setquota -b 10000000000000000 @', null, 'listquota', 'bytes=10000000000000000='],
+  ['addauth digest ann:two words', SURPLUS_WARNING, 'whoami', 'digest: ann'],
+  ['export @ FILE x', SURPLUS_WARNING, 'get', 'Exported 1 nodes'],
+  ['set -b @ Pz8_Pj4-', null, 'get', '???>>>'],
+  ['set -b @ aGl=', 'base64', 'get -b', 'aGk='],
+  ["set @ it's", null, 'get', "it's"],
+  ['set @ \u3000a\u00a00', null, 'get', '\u3000a\u00a00'],
+  ['get @ true caf\udcff', null, 'get', 'old'],
+  ['\u00a0', null, 'get', 'old'],
+])('%j takes effect', async (line, warning, check, expected) => {
+  const shell = await open();
+  const path = await expectSuccess(shell, line, warning);
+  await execute(shell, `${check} ${path}`, `delquota ${path}`);
+  expect([...stdout, ...stderr].join('\n')).toContain(expected);
 });
 
 test('ls -R -w watches every node that it lists', async () => {
@@ -345,7 +413,8 @@ test('--json prints results and errors as JSON', async () => {
   expect(await values('ls /json')).toEqual([[]]);
   expect(await values('get /nothing')).toEqual([]);
   expect(JSON.parse(stderr.at(-1) ?? '')).toEqual({ error: 'Node does not exist: /nothing', code: 'NoNode' });
-  expect(await values('delete /json')).toEqual([null]);
+  expect(await values('delete /json 0')).toEqual([null]);
+  expect(JSON.parse(stderr.at(-1) ?? '')).toEqual({ warning: expect.stringContaining('-v') });
   expect(await values('version')).toEqual([['ZooKeeper CLI version: of the test']]);
   expect(await values('nonsense')).toEqual([]);
   expect(JSON.parse(stderr.at(-1) ?? '')).toEqual({ error: expect.stringContaining('Command not found') });
