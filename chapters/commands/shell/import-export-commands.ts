@@ -40,18 +40,11 @@ const exportNodes: ShellCommand = {
   minArgs: 2,
   maxArgs: 2,
   async run({ client, chroot, args: [path = '', file = ''], printStderr, files, signal, progress }) {
-    const unreadablePaths = new Set<string>();
-    const isSystemPath = (node: string): boolean =>
-      path === '/' && chroot === '' && `${node}/`.startsWith(SYSTEM_PATH_PREFIX);
-    const onUnreadable = (node: string, error: unknown): void => {
-      unreadablePaths.add(node);
-      if (!isSystemPath(node)) progress.skip(error);
-    };
     const lines: string[] = [];
-    for await (const { path: nodePath } of walkSubtree(client, path, { signal, onUnreadable })) {
-      if (isSystemPath(nodePath) || unreadablePaths.has(nodePath)) continue;
-      const reads = Promise.all([client.getData(nodePath), client.getACL(nodePath)]);
-      const results = await reads.catch(ignoreNoNode).catch(progress.skip);
+    for await (const { path: nodePath, readError } of walkSubtree(client, path, { signal })) {
+      if (path === '/' && chroot === '' && `${nodePath}/`.startsWith(SYSTEM_PATH_PREFIX)) continue;
+      const read = () => Promise.all([client.getData(nodePath), client.getACL(nodePath)]);
+      const results = readError ? progress.skip(readError) : await read().catch(ignoreNoNode).catch(progress.skip);
       if (results === null) continue;
       const [node, { acl: entries }] = results;
       if (node.stat.ephemeralOwner !== 0n) continue;

@@ -83,8 +83,10 @@ async function checkNoNestedQuota(client: ZooKeeper, path: string, signal: Abort
     const ancestor = path.slice(0, end);
     if ((await client.exists(limitsPath(ancestor))) !== null) reject(ancestor, 'above');
   }
-  if ((await client.exists(`${QUOTA_PATH}${path}`)) === null) return;
-  for await (const { path: node, depth, children } of walkSubtree(client, `${QUOTA_PATH}${path}`, { signal })) {
+  const root = `${QUOTA_PATH}${path}`;
+  if ((await client.exists(root)) === null) return;
+  for await (const { path: node, depth, children, readError } of walkSubtree(client, root, { signal })) {
+    if (readError) throw readError;
     if (depth > 0 && children.includes(LIMITS_NODE)) reject(node.slice(QUOTA_PATH.length), 'below');
   }
 }

@@ -34,8 +34,8 @@ const ls: ShellCommand = {
   async run({ client, flags, args: [path = ''], print, watch, signal, outputClosed, progress }) {
     if (flags.has('R')) {
       const paths: string[] = [];
-      const onUnreadable = (_: string, error: unknown): null => progress.skip(error);
-      for await (const node of walkSubtree(client, path, { watch: flags.has('w') && watch, signal, onUnreadable })) {
+      for await (const node of walkSubtree(client, path, { watch: flags.has('w') && watch, signal })) {
+        if (node.readError) progress.skip(node.readError);
         if (outputClosed.aborted) break;
         // Like Apache's shell, print all children of a node before any of their descendants.
         const children = node.children.map((name) => childPath(node.path, name));

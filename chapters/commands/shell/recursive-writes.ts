@@ -42,12 +42,11 @@ export async function setSubtreeAcl(
   version: number,
 ): Promise<number> {
   const { client, signal, progress } = context;
-  const unreadablePaths = new Set<string>();
   let count = 0;
-  for await (const node of walkSubtree(client, path, { signal, onUnreadable: (each) => unreadablePaths.add(each) })) {
+  for await (const node of walkSubtree(client, path, { signal })) {
     const stat = await progress.change(() => client.setACL(node.path, acl, version)).catch(progress.skip);
     count++;
-    if (!unreadablePaths.has(node.path) || !stat?.numChildren) continue;
+    if (!node.readError || !stat?.numChildren) continue;
     // The new ACL may allow the listing that the old one refused.
     const listing = await client.getChildren(node.path).catch(progress.skip);
     for (const name of listing?.children ?? []) {

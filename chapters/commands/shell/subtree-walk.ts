@@ -11,14 +11,11 @@ export interface WalkedNode {
   /** 0 for the root of the walk. */
   readonly depth: number;
   readonly children: readonly string[];
+  /** The NoAuth error of a node that the client cannot read, which is then treated as a leaf. */
+  readonly readError?: unknown;
 }
 
 interface WalkOptions {
-  /**
-   * Called for each node that the client cannot read, which is then treated as a leaf. Without it, such a node is an
-   * error.
-   */
-  readonly onUnreadable?: (path: string, error: unknown) => void;
   /** Sets a one-shot child watch on every visited node. */
   readonly watch?: Watcher | false;
   /** Ends the walk with its reason before the next node. */
@@ -37,9 +34,9 @@ export const childPath = (parent: string, name: string): string => (parent === '
 export async function* walkSubtree(
   client: ZooKeeper,
   path: string,
-  { onUnreadable, watch = false, signal }: WalkOptions = {},
+  { watch = false, signal }: WalkOptions = {},
 ): AsyncGenerator<WalkedNode, void, void> {
-  const root = { path, depth: 0, children: await listChildren(path) };
+  const root = await visit(path, 0);
   yield root;
   // A tree can be deeper than the call stack.
   const levels = [childrenOf(root)];
@@ -56,20 +53,17 @@ export async function* walkSubtree(
   async function* childrenOf({ path: parent, depth, children }: WalkedNode): AsyncGenerator<WalkedNode, void> {
     for (let start = 0; start < children.length; start += BATCH_SIZE) {
       const paths = children.slice(start, start + BATCH_SIZE).map((name) => childPath(parent, name));
-      const childLists = await Promise.all(paths.map((nodePath) => listChildren(nodePath).catch(ignoreNoNode)));
-      for (const [index, grandchildren] of childLists.entries()) {
-        if (grandchildren !== null) yield { path: paths[index] as string, depth: depth + 1, children: grandchildren };
-      }
+      const nodes = await Promise.all(paths.map((nodePath) => visit(nodePath, depth + 1).catch(ignoreNoNode)));
+      yield* nodes.filter((node) => node !== null);
     }
   }
 
-  async function listChildren(nodePath: string): Promise<string[]> {
+  async function visit(nodePath: string, depth: number): Promise<WalkedNode> {
     try {
-      return (await client.getChildren(nodePath, { watch })).children.sort();
+      return { path: nodePath, depth, children: (await client.getChildren(nodePath, { watch })).children.sort() };
     } catch (error) {
-      if (!hasErrorCode(error, ErrorCode.NoAuth) || !onUnreadable) throw error;
-      onUnreadable(nodePath, error);
-      return [];
+      if (!hasErrorCode(error, ErrorCode.NoAuth)) throw error;
+      return { path: nodePath, depth, children: [], readError: error };
     }
   }
 }

@@ -16,15 +16,11 @@ export const tree: ShellCommand = {
     /** For each depth, whether the current node at that depth has a later sibling. */
     const hasNextSibling: boolean[] = [];
     const unvisitedCounts = [1];
-    const unreadablePaths = new Set<string>();
-    const onUnreadable = (unreadable: string, error: unknown): void => {
-      unreadablePaths.add(unreadable);
-      if (unreadable === path) progress.skip(error);
-      else warn(formatShellError(error));
-    };
-    for await (const node of walkSubtree(client, path, { signal, onUnreadable })) {
+    for await (const node of walkSubtree(client, path, { signal })) {
+      if (node.readError && node.depth === 0) progress.skip(node.readError);
+      else if (node.readError) warn(formatShellError(node.readError));
       if (outputClosed.aborted) break;
-      const read = unreadablePaths.has(node.path) ? null : await getDataOrNull(client, node.path).catch(progress.skip);
+      const read = node.readError ? null : await getDataOrNull(client, node.path).catch(progress.skip);
       const data = read?.data ?? null;
       const laterSiblings = (unvisitedCounts[node.depth] ?? 0) - 1;
       unvisitedCounts[node.depth] = laterSiblings;
@@ -33,7 +29,7 @@ export const tree: ShellCommand = {
       const indents = hasNextSibling.slice(1, node.depth).map((isOpen) => (isOpen ? '│  ' : '   '));
       const branch = node.depth === 0 ? '' : `${indents.join('')}${hasNextSibling[node.depth] ? '├─ ' : '└─ '}`;
       const name = node.depth === 0 ? node.path : node.path.slice(node.path.lastIndexOf('/') + 1);
-      print(`${branch}${name}${unreadablePaths.has(node.path) ? '  (no read permission)' : formatPreview(data)}`);
+      print(`${branch}${name}${node.readError ? '  (no read permission)' : formatPreview(data)}`);
       nodes.push({ path: node.path, data: dataToJson(data) });
     }
     return nodes;
