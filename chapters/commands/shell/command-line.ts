@@ -7,6 +7,8 @@ export class CommandLineError extends Error {
 /** Option values by name, without the dash. An option that takes no value maps to the empty string. */
 export type Flags = ReadonlyMap<string, string>;
 
+export type Warn = (message: string) => void;
+
 export interface ParsedArgs {
   readonly flags: Flags;
   readonly args: readonly string[];

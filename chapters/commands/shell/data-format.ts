@@ -1,6 +1,6 @@
 /** Converts node data to and from text, base64 and JSON, and formats it as a hex dump. */
 import { Buffer } from 'node:buffer';
-import { CommandLineError } from '#commands/shell/command-line.js';
+import { CommandLineError, type Warn } from '#commands/shell/command-line.js';
 
 /** The npm package `buffer`, which a browser uses, has no `isUtf8`. */
 const isUtf8 = (bytes: Buffer): boolean => Buffer.from(bytes.toString()).equals(bytes);
@@ -15,7 +15,7 @@ export const dataToJson = (data: Buffer | null): JsonData =>
   data === null ? null : isUtf8(data) ? data.toString() : { base64: data.toString('base64') };
 
 /** @throws {CommandLineError} if the data cannot be stored exactly */
-export function dataFromJson(data: JsonData, warn: (message: string) => void): Buffer | string | null {
+export function dataFromJson(data: JsonData, warn: Warn): Buffer | string | null {
   if (data === null) return null;
   return typeof data === 'string' ? checkedText(data) : decodeBase64(data.base64, warn);
 }
@@ -24,7 +24,7 @@ export function dataFromJson(data: JsonData, warn: (message: string) => void): B
  * Accepts the URL-safe alphabet, any padding, and whitespace, which the `base64` program inserts.
  * @throws {CommandLineError} if `Buffer.from` would silently drop some of the data
  */
-export function decodeBase64(text: string, warn: (message: string) => void): Buffer {
+export function decodeBase64(text: string, warn: Warn): Buffer {
   const data = Buffer.from(text, 'base64');
   const given = text.replaceAll(/[\s=]/g, '').replaceAll('-', '+').replaceAll('_', '/');
   const encoded = data.toString('base64').replaceAll('=', '');
@@ -42,9 +42,12 @@ export const decodeText = (bytes: Buffer): string => (isUtf8(bytes) ? `${bytes}`
 /** Node.js decodes invalid bytes as U+FFFD, which is a valid character. A lone surrogate is not. */
 export const markInvalidBytes = (decoded: string): string => decoded.replaceAll('\ufffd', '\udcff');
 
-/** @throws {CommandLineError} if the text has a lone surrogate, which UTF-8 cannot encode */
+/** UTF-8 cannot encode a lone surrogate. */
+export const isValidText = (text: string): boolean => !/\p{Surrogate}/u.test(text);
+
+/** @throws {CommandLineError} if the text cannot be stored exactly */
 export function checkedText(text: string): string {
-  if (!/\p{Surrogate}/u.test(text)) return text;
+  if (isValidText(text)) return text;
   throw new CommandLineError('The input is not valid UTF-8. Convert it, or give binary data in base64.');
 }
 

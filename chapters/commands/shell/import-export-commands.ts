@@ -6,7 +6,7 @@ import { checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 import { formatAclEntry, parseAclEntry } from '#commands/shell/acl-parser.js';
-import { CommandLineError } from '#commands/shell/command-line.js';
+import { CommandLineError, type Warn } from '#commands/shell/command-line.js';
 import { dataFromJson, dataToJson, type JsonData } from '#commands/shell/data-format.js';
 import { formatShellError } from '#commands/shell/error-format.js';
 import type { CommandContext, ShellCommand } from '#commands/shell/shell-command.js';
@@ -109,12 +109,7 @@ export const importExportCommands = { export: exportNodes, import: importNodes }
  * @returns the nodes in file order
  * @throws {CommandLineError} if a line is invalid; the message gives its number
  */
-function parseExportFile(
-  text: string,
-  file: string,
-  target: string | undefined,
-  warn: CommandContext['warn'],
-): ImportNode[] {
+function parseExportFile(text: string, file: string, target: string | undefined, warn: Warn): ImportNode[] {
   const byExportedPath = new Map<string, ImportNode>();
   for (const [index, line] of text.split('\n').entries()) {
     if (line.trim() === '') continue;

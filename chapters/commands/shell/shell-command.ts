@@ -1,8 +1,15 @@
-/** The interface that every shell command implements, and the check of a command's arguments. */
+/** The interface that every shell command implements, and the checks of a command's arguments. */
 
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { CommandLineError, type Flags, type ParsedArgs, parseArgs } from '#commands/shell/command-line.js';
+import {
+  CommandLineError,
+  type Flags,
+  isInteger,
+  type ParsedArgs,
+  parseArgs,
+  type Warn,
+} from '#commands/shell/command-line.js';
 import type { Progress } from '#commands/shell/progress.js';
 
 export interface ShellCommand {
@@ -26,23 +33,6 @@ export interface ShellCommand {
   readonly run: (context: CommandContext) => Promise<unknown>;
 }
 
-/**
- * @returns also the surplus words, up to a `#`: Apache's shell ignores them, so scripts use them as comments
- * @throws {CommandLineError} if the words do not fit the command
- */
-export function parseCommand(name: string, command: ShellCommand, words: readonly string[]): ParsedCommand {
-  const { flags, args } = parseArgs(words, command.options ?? '');
-  if (args.length < (command.minArgs ?? 0)) throw new CommandLineError(`${name} ${command.usage}`);
-  const surplus = args
-    .slice(command.maxArgs ?? args.length)
-    .join(' ')
-    .replace(/(^| )#.*/s, '');
-  if (surplus === '' || !command.isCutShort?.(surplus)) return { flags, args, surplus };
-  throw new CommandLineError('Too many arguments. Quote a value with spaces, and join a list with commas.');
-}
-
-type ParsedCommand = ParsedArgs & { readonly surplus: string };
-
 /** The arguments and services that a command receives. */
 export interface CommandContext {
   readonly client: ZooKeeper;
@@ -56,7 +46,7 @@ export interface CommandContext {
   readonly printJson: (value: unknown) => void;
   /** Prints a status message. */
   readonly printStderr: (line: string) => void;
-  readonly warn: (message: string) => void;
+  readonly warn: Warn;
   /** The watcher for watches that a command sets. It prints their events. */
   readonly watch: Watcher;
   /** Aborted when the command is interrupted. A command with many requests checks it between them. */
@@ -72,4 +62,29 @@ export interface ShellFiles {
   read(path: string): Promise<string>;
   /** @throws {Error} (as a rejection) if the file cannot be written */
   write(path: string, lines: readonly string[]): Promise<void>;
+}
+
+/** @throws {CommandLineError} if the words do not fit the command */
+export function parseCommand(name: string, command: ShellCommand, words: readonly string[], warn: Warn): ParsedArgs {
+  const { flags, args } = parseArgs(words, command.options ?? '');
+  if (args.length < (command.minArgs ?? 0)) throw new CommandLineError(`${name} ${command.usage}`);
+  const rest = args.slice(command.maxArgs ?? args.length).join(' ');
+  // Apache's shell ignores surplus words, so scripts use them as comments.
+  const surplus = rest.replace(/(^| )#.*/s, '');
+  if (surplus !== '' && command.isCutShort?.(surplus))
+    throw new CommandLineError('Too many arguments. Quote a value with spaces, and join a list with commas.');
+  if (isInteger(surplus) && command.options?.includes('v:'))
+    warn(`ignored ${surplus}. Use -v to check a version, or quotes to join words.`);
+  // These words are not shown, because they may be part of a password.
+  else if (surplus !== '') warn('ignored the surplus words. Quote an argument that contains spaces.');
+  return { flags, args };
+}
+
+/** Whether the words fit the command, and no space precedes its path. */
+export function acceptsWords(command: ShellCommand | undefined, words: readonly string[]): boolean {
+  try {
+    return command !== undefined && !/^\s+\//.test(parseCommand('', command, words, () => {}).args[0] ?? '');
+  } catch {
+    return false;
+  }
 }

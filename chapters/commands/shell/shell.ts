@@ -8,14 +8,14 @@
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { CommandLineError, hasStrayQuote, isInteger, tokenize, UNICODE_WORD } from '#commands/shell/command-line.js';
+import { CommandLineError, hasStrayQuote, tokenize, UNICODE_WORD } from '#commands/shell/command-line.js';
 import { errorToJson, formatShellError } from '#commands/shell/error-format.js';
 import { importExportCommands } from '#commands/shell/import-export-commands.js';
 import { Interruption, untilAbandoned } from '#commands/shell/interruption.js';
 import { Progress } from '#commands/shell/progress.js';
 import { quotaCommands } from '#commands/shell/quota-commands.js';
 import { readCommands } from '#commands/shell/read-commands.js';
-import { parseCommand, type ShellCommand, type ShellFiles } from '#commands/shell/shell-command.js';
+import { acceptsWords, parseCommand, type ShellCommand, type ShellFiles } from '#commands/shell/shell-command.js';
 import { childPath } from '#commands/shell/subtree-walk.js';
 import { tree } from '#commands/shell/tree-command.js';
 import { watchCommands } from '#commands/shell/watch-commands.js';
@@ -80,15 +80,8 @@ type BuiltinCommand = Exclude<keyof typeof BUILTIN_COMMANDS, 'quit' | 'exit'>;
 const isQuitCommand = (name: string): boolean => name === 'quit' || name === 'exit';
 const isBuiltin = (name: string): name is BuiltinCommand =>
   Object.hasOwn(BUILTIN_COMMANDS, name) && !isQuitCommand(name);
-
-function isValidCommand([name = '', ...rest]: readonly string[]): boolean {
-  const command = COMMANDS.get(name);
-  try {
-    return command ? !/^\s+\//.test(parseCommand(name, command, rest).args[0] ?? '') : COMMAND_NAMES.includes(name);
-  } catch {
-    return false;
-  }
-}
+const isValidCommand = ([name = '', ...rest]: readonly string[]): boolean =>
+  Object.hasOwn(BUILTIN_COMMANDS, name) || acceptsWords(COMMANDS.get(name), rest);
 
 export class Shell {
   /** The exit code of the last command. `quit` does not change it. */
@@ -206,9 +199,8 @@ export class Shell {
     this.options.printStderr(this.options.json ? JSON.stringify(errorToJson(error)) : formatShellError(error));
   }
 
-  warn(warning: string): void {
+  readonly warn = (warning: string): void =>
     this.options.printStderr(this.options.json ? JSON.stringify({ warning }) : `Warning: ${warning}`);
-  }
 
   private async runCommand(
     name: string,
@@ -218,11 +210,7 @@ export class Shell {
   ): Promise<void> {
     const { json, print, printStderr, files } = this.options;
     const { signal } = this.interruptController;
-    const { flags, args, surplus } = parseCommand(name, command, rest);
-    if (isInteger(surplus) && command.options?.includes('v:'))
-      this.warn(`ignored ${surplus}. Use -v to check a version, or quotes to join words.`);
-    // These words are not shown, because they may be part of a password.
-    else if (surplus !== '') this.warn('ignored the surplus words. Quote an argument that contains spaces.');
+    const { flags, args } = parseCommand(name, command, rest, this.warn);
     if (this.client === null) throw new CommandLineError('Not connected');
     const printJson = (value: unknown): void => print(JSON.stringify(value));
     const result = await command.run({
@@ -231,7 +219,7 @@ export class Shell {
       flags,
       args,
       printStderr,
-      warn: (message) => this.warn(message),
+      warn: this.warn,
       files,
       signal,
       outputClosed: this.outputController.signal,

@@ -3,7 +3,7 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { ANY_VERSION } from '#10-client-cnxn/zookeeper.js';
 import { parseAcl } from '#commands/shell/acl-parser.js';
 import { CommandLineError, type Flags, isInteger } from '#commands/shell/command-line.js';
-import { checkedText, decodeBase64, formatData } from '#commands/shell/data-format.js';
+import { checkedText, decodeBase64, formatData, isValidText } from '#commands/shell/data-format.js';
 import { deleteSubtree, setSubtreeAcl } from '#commands/shell/recursive-writes.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
 import { formatStat, statToJson } from '#commands/shell/stat-printer.js';
@@ -108,7 +108,8 @@ const addauth: ShellCommand = {
   description: 'adds credentials to the session, as in: addauth digest ann:secret',
   minArgs: 1,
   maxArgs: 2,
-  async run({ client, args: [scheme = '', auth = ''] }) {
+  async run({ client, args: [scheme = '', auth = ''], warn }) {
+    if (!isValidText(auth)) warn('replaced invalid UTF-8 in the credentials with U+FFFD.');
     client.addAuthInfo(scheme, auth);
     // Requests are processed in order, so this waits until the server has checked the credentials.
     await client.whoAmI();
