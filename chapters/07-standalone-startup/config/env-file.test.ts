@@ -2,7 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readEnvFile } from '#07-standalone-startup/config/env-file.js';
 
-const flagsOf = (text: string) => readEnvFile({ name: 'java.env', text }, { A: '-Da=1', DIR: '/conf' }).A;
+const read = (text: string) => readEnvFile(text, { A: '-Da=1', DIR: '/conf' });
+const flagsOf = (text: string) => read(text).error || read(text).variables.A;
 
 test.each([
   ['#!/bin/sh\n# A=no\nexport A="$A -Db=$DIR/x" # A=no', '-Da=1 -Db=/conf/x'],
@@ -25,12 +26,13 @@ test.each([
   'A=~/x',
   "A=$'x'",
   'unset A',
-])('refuses %j', (line) => {
-  expect(() => flagsOf(`B=1\n${line}`)).toThrow('java.env, line 2 is not a plain assignment');
+])('stops at %j', (line) => {
+  const error = expect.stringContaining('line 2 is not a plain assignment');
+  expect(read(`B=1\n${line}\nB=2`)).toMatchObject({ variables: { B: '1' }, error });
 });
 
 test('limits the length of a value', () => {
-  expect(() => flagsOf('A=$A$A\n'.repeat(40))).toThrow('java.env: A is longer than 1 MiB');
+  expect(read('A=$A$A\n'.repeat(40)).error).toContain('line 18');
 });
 
 test('a quoted value is read back unchanged', () => {

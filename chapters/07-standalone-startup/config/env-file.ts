@@ -2,11 +2,9 @@
  * Reads java.env and zookeeper-env.sh on a system without Bash.
  *
  * It accepts only comments and plain assignments, with quotes, `$NAME`, `${NAME}` and `${NAME:-default}`, and gives them
- * the values that Bash would. Anything else is an error, because a skipped line might hold a security setting.
+ * the values that Bash would. It stops at anything else, because the lines after that might be conditional.
  */
 
-import type { ConfigFile } from '#07-standalone-startup/config/config-entries.js';
-import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import type { Environment } from '#07-standalone-startup/config/jvm-flags.js';
 
 const MAX_VALUE_LENGTH = 0x10_0000;
@@ -21,8 +19,8 @@ const EXPANSION = new RegExp(`\\\\(["\\\\$\`\\n])|${REFERENCE}`, 'gs');
 
 type Variables = ReadonlyMap<string, string | undefined>;
 
-/** @throws {ConfigError} if a line is not a plain assignment, or a value grows too long */
-export function readEnvFile({ name, text }: ConfigFile, initial: Environment): Environment {
+/** @returns the variables, and an error unless it read the whole text */
+export function readEnvFile(text: string, initial: Environment): { variables: Environment; error: string } {
   const variables = new Map(Object.entries(initial));
   /** The variables that the current command sees. `export` expands all of its arguments before it assigns any. */
   let visible: Variables | null = null;
@@ -35,17 +33,15 @@ export function readEnvFile({ name, text }: ConfigFile, initial: Environment): E
       visible ??= variables;
       if (word !== undefined) {
         const value = (plus ? (variables.get(variable) ?? '') : '') + expandWord(word, visible);
-        if (value.length > MAX_VALUE_LENGTH) throw new ConfigError(`${name}: ${variable} is longer than 1 MiB`);
+        if (value.length > MAX_VALUE_LENGTH) break;
         variables.set(variable, value);
       } else if (visible === variables) break;
     }
     position += token.length;
   }
-  if (position === text.length) return Object.fromEntries(variables);
   const line = text.slice(0, position).split('\n').length;
-  throw new ConfigError(
-    `${name}, line ${line} is not a plain assignment, and there is no bash to run it; write it as NAME="value"`,
-  );
+  const error = `line ${line} is not a plain assignment, and there is no bash to run it; write it as NAME="value"`;
+  return { variables: Object.fromEntries(variables), error: position === text.length ? '' : error };
 }
 
 function expandWord(word: string, variables: Variables): string {

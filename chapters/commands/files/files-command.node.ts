@@ -34,7 +34,7 @@ import {
 import { logCommand } from '#commands/files/log-command.node.js';
 import { repairCommand } from '#commands/files/repair-command.node.js';
 import { compareCommand, snapshotCommand, summaryCommand } from '#commands/files/snapshot-commands.node.js';
-import { loadServerJvmProperties } from '#commands/jvm-environment.node.js';
+import { loadJvmProperties } from '#commands/jvm-environment.node.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
 
 const SUBCOMMANDS = [logCommand, snapshotCommand, summaryCommand, compareCommand, checkCommand, repairCommand];
@@ -70,10 +70,7 @@ function trustsEmptySnapshot(data: string): boolean {
 
 function jvmPropertiesOf(configFile: string): JvmProperties {
   try {
-    return loadServerJvmProperties(
-      { environment: process.env, configFile, overridden: [], program: 'files' },
-      { warn() {} },
-    );
+    return loadJvmProperties({ environment: process.env, configFile, overridden: [], program: 'files' }, { warn() {} });
   } catch (error) {
     // A security setting that a script fails to compute has no bearing on the data files.
     if (error instanceof ConfigError) return readJvmProperties(process.env, SERVER_FLAG_VARIABLES);

@@ -1,33 +1,71 @@
-/** Finds and reads the scripts that Apache's `zkEnv.sh` and Debian's service source. */
+/** Finds the scripts that Apache's `zkEnv.sh` and Debian's service source, and runs them with the same arguments. */
 import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import type { ConfigFile } from '#07-standalone-startup/config/config-entries.js';
-import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import type { Log } from '#00-introduction/world.js';
 import type { Environment } from '#07-standalone-startup/config/jvm-flags.js';
+import { withoutComments } from '#commands/jvm-environment/lost-settings.js';
+import {
+  type EnvScript,
+  type SourcedScript,
+  type StartOptions,
+  sourceScripts,
+} from '#commands/jvm-environment/source-scripts.node.js';
 
-export interface EnvScript extends ConfigFile {
-  /** False if `text` differs from the file, from which Windows line endings or a byte order mark were removed. */
-  readonly isVerbatim: boolean;
-  /** The assignment that the start script makes before it sources this one. */
-  readonly prelude: string;
+/** Matches a script that uses its arguments, or passes them on to another file. */
+const SEES_ARGUMENTS = /\$\{?[1-9@*#]|\$\{!|BASH_ARG|(^|[\s;&|(])(\.|source|eval|getopts)\s|\bfor \w+\s*(;|do\b)/;
+const SEES_INSTALLATION = /\$\{?(0|ZOOBIN|ZOOKEEPER_PREFIX|BASH_SOURCE\[-?[1-9])/;
+
+/** @returns the results for `zkServer.sh start`, and for `start-foreground` if they may differ */
+export function runEnvScripts(
+  dir: string,
+  names: string[],
+  options: StartOptions,
+  log: Pick<Log, 'warn'>,
+): SourcedScript[][] {
+  const { program, configFile } = options;
+  const environment = withScriptVariables(options.environment, dir);
+  let javaEnvDir = dir;
+  const source = (args: readonly string[]): SourcedScript[] => {
+    const scripts = envScriptPaths(dir, javaEnvDir).flatMap((path) => readEnvScript(path) ?? []);
+    return scripts.length === 0 ? [] : sourceScripts(scripts, { ...options, environment, names, args });
+  };
+  const run = (args: readonly string[]): SourcedScript[] => {
+    const [triedDir, hadJavaEnv] = [javaEnvDir, existsSync(`${javaEnvDir}/java.env`)];
+    const results = source(args);
+    // zookeeper-env.sh can create java.env, or name another directory for it.
+    const i = results.findIndex(({ script }) => basename(script.name) === 'zookeeper-env.sh');
+    const { ZOOCFGDIR: named, PWD = '' } = results[i]?.variables ?? {};
+    javaEnvDir = named && named !== (results[i - 1]?.variables.ZOOCFGDIR ?? dir) ? resolve(PWD, named) : dir;
+    return javaEnvDir !== triedDir || (!hadJavaEnv && existsSync(`${javaEnvDir}/java.env`)) ? source(args) : results;
+  };
+  const start = run(program === 'client' ? [] : ['start']);
+  const code = withoutComments(start.map(({ script }) => script.text).join('\n'));
+  if (SEES_INSTALLATION.test(code) && !options.environment.ZOOBINDIR && !existsSync(`${dir}/../bin/zkEnv.sh`)) {
+    log.warn(`a script in ${dir} may miss files in Apache's installation; set ZOOBINDIR to its bin directory`);
+  }
+  if (/^[^ ]+$/.test(start.at(-1)?.variables.IFS ?? '')) {
+    log.warn(`a script in ${dir} removes the space from IFS, but a space still ends a flag; restore IFS`);
+  }
+  if (program !== 'server' || !SEES_ARGUMENTS.test(code)) return [start];
+  try {
+    return [start, run(['start-foreground', configFile ?? 'zoo.cfg'])];
+  } catch {
+    // A script may allow only `start`, or only one run.
+    return [start];
+  }
 }
 
-export const isDebianLayout = (dir: string): boolean => existsSync(join(dir, 'environment'));
-
 /** In the order in which they are sourced. */
-export function envScriptPaths(dir: string, javaEnvDir: string = dir): string[] {
-  const isPackaged = isDebianLayout(dir) && basename(dirname(dir)) === 'zookeeper';
-  return [
-    join(dir, 'environment'),
-    ...(isPackaged ? [resolve(dir, '../../default/zookeeper')] : []),
-    join(dir, 'zookeeper-env.sh'),
-    resolve(javaEnvDir, 'java.env'),
-  ];
+function envScriptPaths(dir: string, javaEnvDir: string): string[] {
+  const debian = join(dir, 'environment');
+  const isPackaged = existsSync(debian) && basename(dirname(dir)) === 'zookeeper';
+  const defaults = isPackaged ? [resolve(dir, '../../default/zookeeper')] : [];
+  return [debian, ...defaults, join(dir, 'zookeeper-env.sh'), resolve(javaEnvDir, 'java.env')];
 }
 
 /** Adds the variables that Apache's scripts define, for an installation whose conf directory is `dir`. */
-export function withScriptVariables(environment: Environment, dir: string): Environment {
+function withScriptVariables(environment: Environment, dir: string): Environment {
   const sibling = resolve(dir, '../bin');
   // A path such as $ZOOBINDIR/../conf resolves only through a directory that exists.
   const bin = environment.ZOOBINDIR || (existsSync(sibling) ? sibling : dir);
@@ -43,60 +81,25 @@ export function withScriptVariables(environment: Environment, dir: string): Envi
   };
 }
 
-/**
- * @returns null if there is no such file
- * @throws {ConfigError} if there is one, but it cannot be read or must not be run
- */
-export function readEnvScript(name: string): EnvScript | null {
+/** @returns null if there is no such file */
+function readEnvScript(name: string): EnvScript | null {
   let owner: number | undefined;
-  let original: string;
   try {
     owner = lstatSync(name).uid;
     if (!statSync(name).isFile()) return null;
-    original = readFileSync(name, 'utf8');
+    const original = readFileSync(name, 'utf8');
+    // Editors on Windows add CRs and a byte order mark, and some write UTF-16.
+    const text = original.replaceAll('\0', '').replace(/^[\ufeff\ufffd]+|\r(?=\n|$)/g, '');
+    if (!isFromStranger(dirname(name), owner)) return { name, text, isVerbatim: text === original };
+    return { name, text, obstacle: 'another user of a shared directory owns it; give zoo.cfg a directory of its own' };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // A dangling link, as to a secret that is not mounted, does not count as absent.
     if (owner === undefined && (code === 'ENOENT' || code === 'ENOTDIR')) return null;
-    throw new ConfigError(
-      `cannot read ${name} (${code}), which may hold security settings; make it readable or remove it`,
-    );
-  }
-  if (isFromStranger(dirname(name), owner)) {
-    throw new ConfigError(
-      `${name} belongs to another user of a shared directory; move zoo.cfg to a directory of its own`,
-    );
-  }
-  if (original.includes('\0')) throw new ConfigError(`${name} contains NUL bytes; save it as UTF-8 text`);
-  // Bash reads a converted script from a copy, in which BASH_SOURCE would not lead to the files next to it.
-  const code = withoutComments(original);
-  const needsLocation = /\$\{?BASH_SOURCE/.test(code);
-  // A CR after a comment or a flag is harmless.
-  if (needsLocation && /^\ufeff\S|^(?!(export )?\w*JVMFLAGS\+?=[^;\n]*[^\\]\r).*\S *\r/m.test(code)) {
-    throw new ConfigError(`${name} uses BASH_SOURCE and has CRLF line endings or a byte order mark; run dos2unix`);
-  }
-  const text = needsLocation ? original : original.replace(/^\ufeff|\r(?=\n|$)/g, '');
-  const prelude = basename(name) === 'java.env' ? `ZOOCFG="$ZOOCFGDIR/\${ZOOCFG:-zoo.cfg}"` : '';
-  return { name, text, isVerbatim: text === original, prelude };
-}
-
-export const withoutComments = (text: string): string => text.replace(/(^|\s)#.*/g, '$1');
-
-/** @throws {ConfigError} if a file that may hold settings exists, but the script cannot use it or may not find it */
-export function rejectLostFiles({ name, text }: ConfigFile, errors: string, knowsBin: boolean): void {
-  const code = withoutComments(text);
-  if (UNUSABLE_FILE.test(errors)) throw new ConfigError(`${name} cannot use a file that may hold settings (${errors})`);
-  if (/BASH_SOURCE\[-?[1-9]/.test(code) && /dirname|%\//.test(code)) {
-    throw new ConfigError(`${name} looks for zkEnv.sh in BASH_SOURCE, but that script is not run; use $ZOOBINDIR`);
-  }
-  if (!knowsBin && /\$\{?(0|ZOOBIN|ZOOKEEPER_PREFIX)(?!\S*\/conf\/)/.test(code) && errors.includes('No such file')) {
-    throw new ConfigError(`${name} misses a file in Apache's installation (${errors}); set ZOOBINDIR`);
+    return { name, text: '', obstacle: `${code} when reading it; make it readable or remove it` };
   }
 }
 
-/** This user may not read the file, or a CR has spoiled its name. The kernel's files hold no flags. */
-const UNUSABLE_FILE =
-  /(line \d+|\b(cat|grep|sed|awk|head|tail|cut)):(?! \/(proc|sys)\/)[^;]*(Permission denied|\\(x0d|r)[^;]*No such file)/;
 const STICKY_AND_WORLD_WRITABLE = 0o1002;
 
 /** In a directory such as /tmp, any user can put a script next to zoo.cfg. */

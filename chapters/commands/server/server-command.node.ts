@@ -28,7 +28,7 @@ import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
 import { processView } from '#26-monitoring/sources/process-view.node.js';
 import { ExitCode } from '#commands/exit-code.js';
-import { loadServerJvmProperties } from '#commands/jvm-environment.node.js';
+import { loadJvmProperties } from '#commands/jvm-environment.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
 import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
 import { createMemberRoles } from '#commands/server/ensemble/member-roles.js';
@@ -199,9 +199,10 @@ async function loadConfiguration(
   path: string | undefined,
   properties: Properties,
 ): Promise<Configuration> {
-  const jvmProperties = loadServerJvmProperties(
+  const jvmProperties = loadJvmProperties(
     {
       environment: process.env,
+      program: 'server',
       configFile: path ?? null,
       overridden: Object.keys(properties),
       setUmask: process.umask,

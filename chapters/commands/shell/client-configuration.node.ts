@@ -52,7 +52,7 @@ export function readClientConfiguration(
 
 function readEnvironment(environment: Environment, overridden: readonly string[], warn: Warn): JvmProperties {
   try {
-    return loadJvmProperties({ environment, program: 'client', configDir: null, overridden }, { warn });
+    return loadJvmProperties({ environment, program: 'client', configFile: null, overridden }, { warn });
   } catch (error) {
     if (error instanceof ConfigError) throw new CommandLineError(error.message);
     throw error;

@@ -9,7 +9,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { readEnvFile } from '#07-standalone-startup/config/env-file.js';
 import type { Environment } from '#07-standalone-startup/config/jvm-flags.js';
 import { findShells, type Shells } from '#commands/jvm-environment/source-scripts.node.js';
-import { loadJvmProperties, loadServerJvmProperties } from '#commands/jvm-environment.node.js';
+import { loadJvmProperties } from '#commands/jvm-environment.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
@@ -43,7 +43,7 @@ function load(
 ) {
   const warnings: string[] = [];
   const configFile = configDir && join(configDir, 'zoo.cfg');
-  const options = { environment, program: 'server', configDir, configFile, overridden, shells } as const;
+  const options = { environment, program: 'server', configFile, overridden, shells } as const;
   const properties = loadJvmProperties(options, { warn: (message) => warnings.push(message) });
   return { values: Object.fromEntries([...properties].map(([name, { value }]) => [name, value])), warnings };
 }
@@ -71,13 +71,16 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     '#!/bin/bash\r\nJVMFLAGS=-Xmx1g\r\nf=$(dirname "$BASH_SOURCE")/more.sh\n[ -f "$f" ] && . "$f"',
     `R=false; [ $1 = start ] && R=true; JVMFLAGS=-D${LOGIN}=$R`,
     `IFS=' ,'; JVMFLAGS=-Xms64m,${FLAG},`,
-    `IFS=$'\\n\\t'; JVMFLAGS="-Xms64m ${FLAG}"`,
-    `JAVA_TOOL_OPTIONS=${FLAG}`,
     `JVMFLAGS=${FLAG}; _JAVA_OPTIONS=-D${LOGIN}=false`,
-    `JVMFLAGS=${FLAG}; JDK_JAVA_OPTIONS=-Dzookeeper.skipACL=yes`,
     `JVMFLAGS=${FLAG}; [ $1 = start ] || JVMFLAGS+=' -Dzookeeper.snapCount=9 -Dzookeeper.skipACL=yes'`,
     `[ $1 = start ] || exit; JVMFLAGS=${FLAG}`,
-    `CALLER=\${BASH_SOURCE[1]}; JVMFLAGS=${FLAG}`,
+    `. "$(dirname "\${BASH_SOURCE[1]}")/../conf/more.sh"`,
+    `here() { dirname "\${BASH_SOURCE[1]}"; }; . "$(here)/more.sh"`,
+    `D=$(dirname "\${BASH_SOURCE[0]}")\r\n[ -f "$D/more.sh" ] && . "$D/more.sh"\r\n`,
+    '\ufeff. "$(dirname "$BASH_SOURCE")/more.sh"',
+    Buffer.from(`JVMFLAGS=${FLAG}\r\n`, 'utf16le').toString(),
+    `JVMFLAGS=${FLAG}\nshopt -s extglob\ncase a in +(a)) false; esac`,
+    'cd "$ZOOKEEPER_PREFIX"; JVMFLAGS=@flags',
     `JMXLOCALONLY="true ${FLAG}"`,
     '. "$(dirname "$BASH_SOURCE")/more.sh"',
     '. "$ZOOBINDIR/../conf/more.sh"',
@@ -86,6 +89,7 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
   ])('%j requires a login', (text) => {
     const root = configDirWith({
       'conf/java.env': text,
+      'bin/zkEnv.sh': '',
       'conf/zoo.cfg': '',
       'conf/more.sh': `JVMFLAGS=${FLAG}`,
       flags: FLAG,
@@ -94,31 +98,32 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
   });
 
   test.each([
-    ['fi -Dpassword=hunter2', 'syntax error'],
-    ['exec 2>/dev/null\nfi', 'did not run to its end'],
-    ['. "$ZOOCFGDIR/broken.sh"; true', 'unexpected EOF'],
-    ['exit 0', 'it ends the shell'],
-    ['JVMFLAGS=-Xmx1g -Dzookeeper.ssl.keyStore.password=hunter2', 'command not found'],
-    [`JVMFLAGS=-D${LOGIN}=$(cat none)`, `names -D${LOGIN}, but`],
-    ['A\0=\0', 'NUL'],
-    ['D=$(dirname "$BASH_SOURCE")\r\n[ -f "$D/broken.sh" ] && . "$D/broken.sh"', 'CRLF'],
-    ['\ufeff. "$(dirname "$BASH_SOURCE")/more.sh"', 'byte order mark'],
-    [`cd "$(dirname "\${BASH_SOURCE[1]}")"`, 'zkEnv.sh'],
-    ['. "$(dirname "$0")/more.sh"', 'set ZOOBINDIR'],
-    ['. "$ZOOCFGDIR/crlf.sh"', 'cannot use a file'],
-    ['"$ZOOCFGDIR/broken.sh"', 'Permission denied'],
-  ])('%j prevents startup, and the error shows no password', (text, reason) => {
-    const dir = configDirWith({ 'java.env': text, 'broken.sh': 'A="', 'crlf.sh': '. "$ZOOCFGDIR"/more.sh\r\n' });
-    expect(() => load(dir)).toThrow(new RegExp(`^(?!.*hunter2).*java.env .*${reason}`));
+    [`fi -Dpassword=hunter2\nJVMFLAGS=${FLAG}`, 'syntax error'],
+    [`JVMFLAGS=-D${LOGIN}=false\nif true; then JVMFLAGS=${FLAG}`, 'unexpected end of file'],
+    [`JVMFLAGS="${FLAG}`, 'unexpected EOF'],
+    [`JVMFLAGS=-Xmx1g -Dzookeeper.ssl.keyStore.password=hunter2 ${FLAG}`, 'command not found'],
+    [`JVMFLAGS=-D${LOGIN}=$(cat none)`, 'cat: none'],
+    [`[ $1 = start-foreground ] && JVMFLAGS=${FLAG}`, 'depend on'],
+    [`[ -n "$2" ] && JVMFLAGS=${FLAG}`, 'depend on'],
+  ])('%j loses the login, unless zoo.cfg or an option sets it', (text, reason) => {
+    const dir = configDirWith({ 'java.env': text, 'zoo.cfg': '#sessionRequireClientSASLAuth=true' });
+    expect(() => load(dir)).toThrow(new RegExp(`^(?!.*hunter2)-D${LOGIN} would be lost .*${reason}`));
+    expect(() => load(dir, {}, [LOGIN])).not.toThrow();
+    writeFileSync(join(dir, 'zoo.cfg'), 'tickTime=1\n sessionRequireClientSASLAuth=true');
+    expect(() => load(dir)).not.toThrow();
   });
 
-  test.each([
-    [`[ $1 = start-foreground ] && JVMFLAGS=${FLAG}`, `${LOGIN} depends on`],
-    [`[ -n "$2" ] && JVMFLAGS=${FLAG}`, `${LOGIN} depends on`],
-    ['[ $1 = start ] && JVMFLAGS=-Dzookeeper.skipACL=yes', 'skipACL depends on'],
-    [`IFS=$'\\n'; JVMFLAGS='-Dzookeeper.superUser=a b'`, 'only IFS keeps together'],
-  ])('the flags from %j prevent startup', (text, reason) => {
-    expect(() => load(configDirWith({ 'java.env': text }))).toThrow(reason);
+  test.each(['exit 0', 'set -e; ls none'])('%j prevents startup, as it does in zkServer.sh', (text) => {
+    expect(() => load(configDirWith({ 'java.env': text }))).toThrow('java.env did not run to its end');
+  });
+
+  test("the shell fails for its own lost setting, but not for the server's", () => {
+    const loadForShell = (text: string) => () => {
+      const environment = { ZOOCFGDIR: configDirWith({ 'java.env': `fi\n${text}` }) };
+      loadJvmProperties({ environment, program: 'client', configFile: null, overridden: [] }, { warn() {} });
+    };
+    expect(loadForShell(`SERVER_JVMFLAGS=${FLAG}`)).not.toThrow();
+    expect(loadForShell('CLIENT_JVMFLAGS=-Dzookeeper.client.secure=true')).toThrow('client.secure would be lost');
   });
 
   test.each([
@@ -137,18 +142,37 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
   });
 
   test.each([
-    ['echo hello >&2', 'reported: hello'],
-    ['JVMFLAGS=$(cat none)', 'reported: cat: none'],
-    ['. "$ZOOCFGDIR/none.sh"', 'No such file'],
-    [`JVMFLAGS=-Xmx1g${FLAG}`, `names -D${LOGIN}, but`],
-    [`SERVER_JVM_FLAGS=${FLAG}`, `names -D${LOGIN}, but`],
-  ])('%j causes a warning', (text, warning) => {
-    expect(load(configDirWith({ 'java.env': text })).warnings).toEqual([expect.stringContaining(warning)]);
+    ['AGENT=$(ls $ZOOBINDIR/../lib/jmx*.jar)', 'lib/jmx'],
+    ['cd "$ZOOBINDIR/../logs"', 'cd: '],
+    ['. "$(dirname "$0")/local.sh"', 'local.sh: No such file'],
+    ['[ -f "$ZOOBINDIR/local.sh" ] && . "$ZOOBINDIR/local.sh"', 'set ZOOBINDIR'],
+    ['"$ZOOCFGDIR/broken.sh"', 'Permission denied'],
+    ['. "$ZOOCFGDIR/crlf.sh"', 'No such file'],
+    ['. "$ZOOCFGDIR/broken.sh"', 'unexpected EOF'],
+    ['HEAP=$(($MEMORY / 2))', 'syntax error'],
+    ['JVMFLAGS+=" -Dzookeeper.ssl.keyStore.password=$(cat none)"', 'names -Dzookeeper.ssl.keyStore.password'],
+    ['JVMFLAGS+=" -Dzookeeper.DigestAuthenticationProvider.superDigest=$(cat none)"', 'cat: none'],
+    ['[ $1 = start ] && JVMFLAGS+=" -Dzookeeper.skipACL=yes"', 'skipACL depend on'],
+    [`IFS=$'\\n\\t'`, 'restore IFS'],
+  ])('%j causes a warning, with or without a login', (text, warning) => {
+    for (const isRequired of [true, false]) {
+      const script = `${text}\nif ${isRequired}; then JVMFLAGS+=" ${FLAG}"; fi`;
+      const dir = configDirWith({ 'java.env': script, 'broken.sh': 'A="', 'crlf.sh': '. "$ZOOCFGDIR"/more.sh\r\n' });
+      const { values, warnings } = load(dir);
+      expect(LOGIN in values).toBe(isRequired);
+      expect(warnings).toContainEqual(expect.stringContaining(warning));
+    }
   });
 
-  test('a value that a script fails to compute may be given as an option', () => {
-    const dir = configDirWith({ 'java.env': `JVMFLAGS=-D${LOGIN}=$(cat none)` });
-    expect(load(dir, {}, [LOGIN]).warnings).toHaveLength(1);
+  test.each([
+    [`JVMFLAGS=${FLAG}\nfi`, 'syntax error', REQUIRED.values],
+    [`fi\n# JVMFLAGS=${FLAG}\nJVMFLAGS=-D${LOGIN}=false`, 'syntax error', {}],
+    [`JVMFLAGS=-Xmx1g${FLAG}`, `names -D${LOGIN}, but`, {}],
+    [`SERVER_JVM_FLAGS=${FLAG}`, `names -D${LOGIN}, but`, {}],
+    [`JAVA_TOOL_OPTIONS=${FLAG}`, 'still applies', REQUIRED.values],
+    ['JDK_JAVA_OPTIONS=-Dzookeeper.skipACL=yes', 'has no effect', {}],
+  ])('%j causes one warning', (text, warning, values) => {
+    expect(load(configDirWith({ 'java.env': text }))).toEqual({ values, warnings: [expect.stringContaining(warning)] });
   });
 
   test.runIf(process.geteuid?.() === 0)("another user's script in a shared directory is not run", () => {
@@ -156,13 +180,15 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     chownSync(join(dir, 'java.env'), 1234, 1234);
     expect(load(dir)).toEqual(REQUIRED);
     chmodSync(dir, 0o1777);
-    expect(() => load(dir)).toThrow('belongs to another user');
+    expect(() => load(dir)).toThrow(new RegExp(`${LOGIN} would be lost .*another user`));
+    writeFileSync(join(dir, 'java.env'), 'JVMFLAGS=-Dzookeeper.skipACL=yes', { flag: 'r+' });
+    expect(load(dir)).toEqual({ values: {}, warnings: [expect.stringContaining('another user')] });
   });
 
-  test('a dangling link prevents startup', () => {
-    const dir = configDirWith({});
+  test('a script that cannot be read causes a warning', () => {
+    const dir = configDirWith({ 'zookeeper-env.sh': `JVMFLAGS=${FLAG}` });
     symlinkSync('none', join(dir, 'java.env'));
-    expect(() => load(dir)).toThrow(/cannot read .*java.env/);
+    expect(load(dir)).toEqual({ ...REQUIRED, warnings: [expect.stringMatching(/java.env .*make it readable/)] });
   });
 
   test('whatever the reader of plain assignments accepts has the same value in Bash', () => {
@@ -180,11 +206,8 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     );
     const cases = fc.sample(fc.string({ unit, maxLength: 9 }), 3000).flatMap((rest) => {
       const text = `A=1;A=${rest}\n`;
-      try {
-        return [{ text, value: readEnvFile({ name: '', text }, {}).A }];
-      } catch {
-        return [];
-      }
+      const { variables, error } = readEnvFile(text, {});
+      return error === '' ? [{ text, value: variables.A }] : [];
     });
     const loop = 'for text; do unset A B x; eval "$text"; printf "%s\\0" "$A"; done';
     const values = execFileSync('bash', ['--norc', '-c', loop, 'bash', ...cases.map(({ text }) => text)])
@@ -195,19 +218,23 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
   });
 });
 
-test.skipIf(installed.sh === undefined)('without Bash, sh runs a script, and every error prevents startup', () => {
+test.skipIf(installed.sh === undefined)('without Bash, sh runs a script', () => {
   const loadWithSh = (text: string) => load(configDirWith({ 'java.env': text }), {}, [], { sh: installed.sh });
   expect(loadWithSh(`JVMFLAGS+=${FLAG}`)).toEqual(REQUIRED);
   expect(loadWithSh(`export "JVMFLAGS=${FLAG}"\r\n`)).toEqual(REQUIRED);
   expect(loadWithSh(`if [ "$HOSTNAME" = '${hostname()}' ]; then JVMFLAGS=${FLAG}; fi`)).toEqual(REQUIRED);
-  expect(() => loadWithSh('test -f "$BASH_SOURCE"')).toThrow('install bash');
-  expect(() => loadWithSh('no-such-builtin')).toThrow('install bash');
+  expect(loadWithSh(`test -f "\${BASH_SOURCE[0]}" && JVMFLAGS=${FLAG}`)).toEqual(REQUIRED);
+  expect(loadWithSh(`ls none; . ./none; source ./none\nJVMFLAGS=${FLAG}`).values).toEqual(REQUIRED.values);
+  expect(loadWithSh(`ls none; false && JVMFLAGS=${FLAG}`).warnings[0]).toContain('install bash');
+  expect(() => loadWithSh(`fi\nJVMFLAGS=${FLAG}`)).toThrow(`${LOGIN} would be lost`);
 });
 
-test('without a shell, only plain assignments are accepted', () => {
+test('without a shell, a script is read up to the first line that is not a plain assignment', () => {
   const loadPlain = (text: string) => load(configDirWith({ 'java.env': text }), {}, [], {});
   expect(loadPlain(`\ufeffexport JVMFLAGS="${FLAG}"\r\n`)).toEqual(REQUIRED);
-  expect(() => loadPlain('. more.sh')).toThrow('line 1 is not a plain assignment');
+  const warnings = [expect.stringContaining('line 2 is not a plain assignment')];
+  expect(loadPlain(`JVMFLAGS=${FLAG}\nulimit -n 9`)).toEqual({ ...REQUIRED, warnings });
+  expect(() => loadPlain(`ulimit -n 9\nJVMFLAGS=${FLAG}`)).toThrow(`${LOGIN} would be lost`);
 });
 
 test('an overwritten variable still requires a login, but no longer relaxes security', () => {
@@ -241,14 +268,14 @@ test('reads options files and ZOO_DATADIR_AUTOCREATE_DISABLE', () => {
     c: 'x y',
     'zookeeper.datadir.autocreate': 'false',
   });
-  expect(() => load(null, { JVMFLAGS: '@none' })).toThrow('JVMFLAGS: cannot read the options file');
+  expect(() => load(null, { JVMFLAGS: '@none' })).toThrow('JVMFLAGS: the options file none must exist');
+  expect(load(configDirWith({ 'java.env': 'JVMFLAGS=' }), { JVMFLAGS: '@none' }).values).toEqual({});
 });
 
 test("a server reads Kafka's EXTRA_ARGS, and JAVA_OPTS only in Debian's layout", () => {
   const names = (files: Record<string, string>): string[] => {
     const environment = { JAVA_OPTS: '-Dinherited=1', EXTRA_ARGS: '-name zookeeper -Dextra=1' };
-    const configFile = join(configDirWith(files), 'zoo.cfg');
-    return [...loadServerJvmProperties({ environment, configFile, overridden: [] }, { warn() {} }).keys()].sort();
+    return Object.keys(load(configDirWith(files), environment).values).sort();
   };
   expect(names({})).toEqual(['extra']);
   expect(names({ environment: 'JAVA_OPTS="-Dassigned=1"' })).toEqual(['assigned', 'extra', 'inherited']);
@@ -257,7 +284,9 @@ test("a server reads Kafka's EXTRA_ARGS, and JAVA_OPTS only in Debian's layout",
 test.each([`"${FLAG}"`, `"-Xmx1g ${FLAG}"`, `–${FLAG.slice(1)}`])(
   'the misquoted or mistyped flags %s prevent startup',
   (flags) => {
-    expect(() => load(null, { JVMFLAGS: flags })).toThrow(`-D${LOGIN} is misquoted`);
+    expect(() => load(null, { JVMFLAGS: flags })).toThrow(
+      `-D${LOGIN} would be lost because of an error in JVMFLAGS (a stray`,
+    );
   },
 );
 
@@ -267,7 +296,9 @@ test.each([Buffer.from(FLAG, 'utf16le').toString(), '@other'])('the options file
 });
 
 test.skipIf(installed.sh === undefined)('a server runs the java.env next to its zoo.cfg', async () => {
-  const dir = configDirWith({ 'java.env': 'umask 027; SERVER_JVMFLAGS="-Xmx1g -Dzookeeper.ssl.crl=true"' });
+  const dir = configDirWith({
+    'java.env': 'ls $ZOOBINDIR/none.jar; umask 027; SERVER_JVMFLAGS="-Xmx1g -Dzookeeper.ssl.crl=true"',
+  });
   await using server = await startZoowalkProcess({ configFile: join(dir, 'zoo.cfg') });
   expect(server.logText()).toContain(`SERVER_JVMFLAGS in ${join(dir, 'java.env')}: -Dzookeeper.ssl.crl has no effect`);
   expect(await sendFourLetterWord(server.port, 'ruok')).toBe('imok');
