@@ -24,6 +24,7 @@ import {
   checkForeground,
   checkScript,
   checkVariable,
+  findWeakerSettings,
   RELAXES_SECURITY,
 } from '#commands/jvm-environment/lost-settings.js';
 import type { SourcedScript, StartOptions } from '#commands/jvm-environment/source-scripts.node.js';
@@ -50,19 +51,10 @@ export function loadJvmProperties(options: JvmEnvironment, log: Pick<Log, 'warn'
   const [results = [], foreground] = dir ? runEnvScripts(resolve(dir), RESULT_VARIABLES, options, log) : [];
   const { variables = environment, umask } = results.at(-1) ?? {};
   const properties = readProperties(environment, results, own);
-  const readIfPossible = (path: string): string => readOrNull(path) ?? '';
-  // A script that overwrites a variable to set the heap size must not turn off a login that the environment requires.
-  for (const [mistake, unused] of Object.entries({ 'does not export': variables, overwrites: environment })) {
-    for (const [name, property] of readJvmProperties(unused, own, readIfPossible)) {
-      if (properties.has(name)) continue;
-      const isKept = !RELAXES_SECURITY.test(`${name}=${property.value}`);
-      if (isKept) properties.set(name, property);
-      const outcome = isKept ? 'still applies, unlike in Apache ZooKeeper' : 'has no effect';
-      if (isZooKeeperProperty(name)) log.warn(`a script ${mistake} ${property.source}; its -D${name} ${outcome}`);
-    }
-  }
+  const inherited = readJvmProperties(environment, own, (path) => readOrNull(path) ?? '');
+  keepInherited(properties, inherited, log);
 
-  const configKeys = readIfPossible(configFile ?? '').match(/(?<=^\s*)[\w.]+/gm) ?? [];
+  const configKeys = readOrNull(configFile ?? '')?.match(/(?<=^\s*)[\w.]+/gm) ?? [];
   const explicit = [...overridden, ...configKeys].flatMap((key) => [key, `zookeeper.${key}`]);
   const delivery = { properties, explicit, forOtherProgram: readJvmProperties(variables, others), program, log };
   for (const result of results) checkScript(result, delivery);
@@ -72,7 +64,7 @@ export function loadJvmProperties(options: JvmEnvironment, log: Pick<Log, 'warn'
   return properties;
 }
 
-/** The properties that Java gets after the scripts, if the start script puts the `own` variables on its command line. */
+/** Ignores IFS and reads JAVA_TOOL_OPTIONS even if it is unexported, unless `zkServer.sh` would then be stricter. */
 function readProperties(initial: Environment, results: SourcedScript[], own: string[]): Map<string, JvmProperty> {
   const { variables = initial, unexported = [] } = results.at(-1) ?? {};
   const { IFS = '', PWD = '' } = results.at(-1)?.variables ?? {};
@@ -83,16 +75,28 @@ function readProperties(initial: Environment, results: SourcedScript[], own: str
   const separators = new RegExp(`[${IFS.replace(/\W/g, '\\$&')}]+(?=\\s*([-@]|$))`, 'g');
   for (const name of passed) forJava[name] = variables[name]?.replace(separators, ' ');
   // Java starts in the directory in which the scripts end.
-  const read = (path: string, source: string): string =>
-    readOptionsFile([resolve(PWD, path), path].find(existsSync) ?? path, source);
+  const locate = (path: string): string => [resolve(PWD, path), path].find(existsSync) ?? path;
+  const apache = readJvmProperties(forJava, passed, (path, source) => readOptionsFile(locate(path), source));
+  const lenient = readJvmProperties(variables, own, (path) => readOrNull(locate(path)) ?? '');
   const properties = new Map<string, JvmProperty>();
-  for (const [name, { value, source }] of readJvmProperties(forJava, passed, read)) {
+  for (const [name, { value, source }] of findWeakerSettings(lenient, apache).length > 0 ? apache : lenient) {
     const setter = results.findLast(
       ({ variables }, i) => (variables[source] ?? '') !== ((results[i - 1]?.variables ?? initial)[source] ?? ''),
     );
     properties.set(name, { value, source: setter ? `${source} in ${setter.script.name}` : source });
   }
   return properties;
+}
+
+/** A script that overwrites a variable to set the heap size must not turn off a login that the environment requires. */
+function keepInherited(properties: Map<string, JvmProperty>, inherited: JvmProperties, log: Pick<Log, 'warn'>): void {
+  for (const [name, property] of inherited) {
+    if (properties.has(name)) continue;
+    const isKept = !RELAXES_SECURITY.test(`${name}=${property.value}`);
+    if (isKept) properties.set(name, property);
+    const outcome = isKept ? 'still applies, unlike in Apache ZooKeeper' : 'has no effect';
+    if (isZooKeeperProperty(name)) log.warn(`a script overwrites ${property.source}; its -D${name} ${outcome}`);
+  }
 }
 
 /** @throws {ConfigError} if Java would not start with the file */

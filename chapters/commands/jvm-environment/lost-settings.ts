@@ -58,12 +58,19 @@ export function checkVariable(name: string, text = '', inherited: string | undef
 
 /** `zoowalk server` has the properties of `zkServer.sh start`, but also replaces `start-foreground`. */
 export function checkForeground(foreground: JvmProperties, { properties, explicit, log }: Delivery): void {
-  for (const name of new Set([...properties.keys(), ...foreground.keys()])) {
-    const asked = openness(name, foreground.get(name)?.value);
-    if (explicit.includes(name) || openness(name, properties.get(name)?.value) <= asked) continue;
-    if (asked < 0 && SERVER_ACCESS_SETTING.test(name)) throw refusal(name, 'a script makes it depend on $1 or $2');
+  for (const name of findWeakerSettings(properties, foreground).filter((name) => !explicit.includes(name))) {
+    const isLost = SERVER_ACCESS_SETTING.test(name) && openness(name, foreground.get(name)?.value) < 0;
+    if (isLost) throw refusal(name, 'a script makes it depend on $1 or $2');
     log.warn(`a script makes -D${name} depend on $1 or $2; using the value for zkServer.sh start`);
   }
+}
+
+/** Names the properties that may leave the server more open with `chosen` than with `other`. */
+export function findWeakerSettings(chosen: JvmProperties, other: JvmProperties): string[] {
+  return [...new Set([...chosen.keys(), ...other.keys()])].filter((name) => {
+    const [value, otherValue] = [chosen.get(name)?.value, other.get(name)?.value];
+    return value !== otherValue && openness(name, value) > Math.min(openness(name, otherValue), 0);
+  });
 }
 
 const refusal = (name: string, reason: string): ConfigError =>

@@ -60,8 +60,7 @@ export interface SourcedScript {
 const TIMEOUT_MS = 20_000;
 const MAX_ERRORS_LENGTH = 1000;
 /** The shell abandons the file, runs a flag as a command, or is `sh` and meets Bash's syntax. */
-const SKIPS_LINES =
-  /syntax error(: unexpected end| near)|unexpected EOF|-D\S+=.*not found|Syntax error|Bad subst|Illegal option -o|(\[\[|\+=.*): not found/;
+const SKIPS_LINES = /syntax error(: unexpected end| near)|unexpected EOF|stopped early|(-D\S+=|\+=|\[\[).*not found/;
 
 export function findShells({ PATH = '' }: Environment): Shells {
   // On Windows, `bash` may start WSL, which has other files and variables.
@@ -139,8 +138,10 @@ function sourceCommand(script: EnvScript, isBash: boolean, env: NodeJS.ProcessEn
   env[variable] = text
     .replace(/(?<=\$\{?)BASH_SOURCE(\[0\]|\b(?!\[))/g, 'ZOOWALK_SOURCE')
     .replace(/(?<=\$\{)BASH_SOURCE\[(-?[1-9])\]/g, (_, n) => `ZOOWALK_SOURCE[${n}<0||${n}>=\${#BASH_SOURCE[@]}]`);
-  const paths = isBash ? `(${quote(name)} "$ZOOBINDIR/zkEnv.sh")` : quote(name);
-  return `ZOOWALK_SOURCE=${paths}\n. /dev/fd/8 >/dev/null 8<<END\n$${variable}\nEND`;
+  const source = `. /dev/fd/8 >/dev/null 8<<END\n$${variable}`;
+  if (isBash) return `ZOOWALK_SOURCE=(${quote(name)} "$ZOOBINDIR/zkEnv.sh")\n${source}\nEND`;
+  // Many errors make sh abandon a file, which then does not end with the successful `:`.
+  return `ZOOWALK_SOURCE=${quote(name)}\n${source}\n\n:\nEND\n[ $? -lt 2 ] || echo 'stopped early' >&2`;
 }
 
 const quote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;

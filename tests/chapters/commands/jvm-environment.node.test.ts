@@ -71,7 +71,9 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     '#!/bin/bash\r\nJVMFLAGS=-Xmx1g\r\nf=$(dirname "$BASH_SOURCE")/more.sh\n[ -f "$f" ] && . "$f"',
     `R=false; [ $1 = start ] && R=true; JVMFLAGS=-D${LOGIN}=$R`,
     `IFS=' ,'; JVMFLAGS=-Xms64m,${FLAG},`,
+    `JAVA_TOOL_OPTIONS=${FLAG}`,
     `JVMFLAGS=${FLAG}; _JAVA_OPTIONS=-D${LOGIN}=false`,
+    `JVMFLAGS=${FLAG}; JDK_JAVA_OPTIONS=-Dzookeeper.skipACL=yes`,
     `JVMFLAGS=${FLAG}; [ $1 = start ] || JVMFLAGS+=' -Dzookeeper.snapCount=9 -Dzookeeper.skipACL=yes'`,
     `[ $1 = start ] || exit; JVMFLAGS=${FLAG}`,
     `. "$(dirname "\${BASH_SOURCE[1]}")/../conf/more.sh"`,
@@ -153,7 +155,6 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     ['JVMFLAGS+=" -Dzookeeper.ssl.keyStore.password=$(cat none)"', 'names -Dzookeeper.ssl.keyStore.password'],
     ['JVMFLAGS+=" -Dzookeeper.DigestAuthenticationProvider.superDigest=$(cat none)"', 'cat: none'],
     ['[ $1 = start ] && JVMFLAGS+=" -Dzookeeper.skipACL=yes"', 'skipACL depend on'],
-    [`IFS=$'\\n\\t'`, 'restore IFS'],
   ])('%j causes a warning, with or without a login', (text, warning) => {
     for (const isRequired of [true, false]) {
       const script = `${text}\nif ${isRequired}; then JVMFLAGS+=" ${FLAG}"; fi`;
@@ -169,8 +170,7 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     [`fi\n# JVMFLAGS=${FLAG}\nJVMFLAGS=-D${LOGIN}=false`, 'syntax error', {}],
     [`JVMFLAGS=-Xmx1g${FLAG}`, `names -D${LOGIN}, but`, {}],
     [`SERVER_JVM_FLAGS=${FLAG}`, `names -D${LOGIN}, but`, {}],
-    [`JAVA_TOOL_OPTIONS=${FLAG}`, 'still applies', REQUIRED.values],
-    ['JDK_JAVA_OPTIONS=-Dzookeeper.skipACL=yes', 'has no effect', {}],
+    [`IFS=$'\\n\\t'; JVMFLAGS="-Xms64m ${FLAG}"`, 'restore IFS', REQUIRED.values],
   ])('%j causes one warning', (text, warning, values) => {
     expect(load(configDirWith({ 'java.env': text }))).toEqual({ values, warnings: [expect.stringContaining(warning)] });
   });
