@@ -3,9 +3,9 @@
  * that were meant to be kept out may get in, so only those can prevent startup.
  */
 import type { Log } from '#00-introduction/world.js';
+import type { ConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { isZooKeeperProperty, type JvmProperties } from '#07-standalone-startup/config/jvm-flags.js';
-import type { SourcedScript } from '#commands/jvm-environment/source-scripts.node.js';
 
 export interface Delivery {
   readonly properties: JvmProperties;
@@ -32,7 +32,7 @@ export const withoutComments = (text: string): string => text.replace(/(^|\s)#.*
  * @throws {ConfigError} if an error left an access setting empty, or cut short a script that names one
  */
 export function checkScript(
-  { script, errors, isIncomplete }: Omit<SourcedScript, 'variables'>,
+  { script, errors, isIncomplete }: { script: ConfigFile; errors: string; isIncomplete: boolean },
   { properties, explicit, forOtherProgram, program, log }: Delivery,
 ): void {
   const access = program === 'client' ? CLIENT_ACCESS_SETTING : SERVER_ACCESS_SETTING;

@@ -80,7 +80,7 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     `here() { dirname "\${BASH_SOURCE[1]}"; }; . "$(here)/more.sh"`,
     `D=$(dirname "\${BASH_SOURCE[0]}")\r\n[ -f "$D/more.sh" ] && . "$D/more.sh"\r\n`,
     '\ufeff. "$(dirname "$BASH_SOURCE")/more.sh"',
-    Buffer.from(`JVMFLAGS=${FLAG}\r\n`, 'utf16le').toString(),
+    Buffer.from(`\ufeffJVMFLAGS=${FLAG}\r\n`, 'utf16le').toString(),
     `JVMFLAGS=${FLAG}\nshopt -s extglob\ncase a in +(a)) false; esac`,
     'cd "$ZOOKEEPER_PREFIX"; JVMFLAGS=@flags',
     `JMXLOCALONLY="true ${FLAG}"`,
