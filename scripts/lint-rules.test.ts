@@ -141,7 +141,7 @@ const LINES: readonly [line: string, advice: string | null, inNodeFiles?: 'every
   ["export * from '#00-x/c.js';", null],
   ['use(Date.now());', 'world.clock.wallMs()', 'fakeable'],
   ['use(Date.now);', 'world.clock.wallMs()', 'fakeable'],
-  ['use(new Date());', 'world.clock.wallMs()', 'fakeable'],
+  ['use(new Date());', 'world.clock.wallMs()'],
   ['use(Date());', 'world.clock.wallMs()'],
   ['use(new Date(5));', null],
   ['use(Math.random());', 'world.random.integer(below)'],

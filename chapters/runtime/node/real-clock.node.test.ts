@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { RealClock } from '#runtime/node/real-clock.node.js';
+import { REAL_TIMERS } from '#runtime/node/real-timers.node.js';
 
 const clock = new RealClock();
 
@@ -7,6 +8,16 @@ test('monotonic time never decreases, and wall time tracks the system clock', ()
   const before = clock.monotonicMs();
   expect(clock.monotonicMs()).toBeGreaterThanOrEqual(before);
   expect(Math.abs(clock.wallMs() - Date.now())).toBeLessThan(60_000);
+});
+
+test('wall time ignores a mock of Date.now that returns nothing', () => {
+  const nowMs = Date.now();
+  using _ = vi.spyOn(Date, 'now').mockReturnValue(undefined as never);
+  expect(Math.abs(clock.wallMs() - nowMs)).toBeLessThan(60_000);
+});
+
+test('without fakes, the timers are the public functions of Node.js', () => {
+  expect(REAL_TIMERS).toMatchObject({ setTimeout, clearTimeout, setImmediate });
 });
 
 test('a timer never fires early by the monotonic clock', async () => {
@@ -57,12 +68,13 @@ test("an end-of-turn callback runs after the current turn's promises", async () 
 test('a timer re-arms if Node fires it early or the delay exceeds the maximum', () => {
   let nowMs = 1000.25;
   const waits: { readonly wake: () => void; readonly delayMs: number }[] = [];
-  const setTimeout = (wake: () => void, delayMs: number): NodeJS.Timeout => {
+  using _now = vi.spyOn(REAL_TIMERS, 'now').mockImplementation(() => nowMs);
+  using _setTimeout = vi.spyOn(REAL_TIMERS, 'setTimeout').mockImplementation((wake, delayMs) => {
     waits.push({ wake, delayMs });
     return {} as NodeJS.Timeout;
-  };
+  });
   let runs = 0;
-  new RealClock({ now: () => nowMs, setTimeout, setImmediate }).schedule(2 ** 31 + 10, () => runs++);
+  clock.schedule(2 ** 31 + 10, () => runs++);
   nowMs += 2 ** 31 - 1;
   waits[0]?.wake();
   nowMs += 10.5;

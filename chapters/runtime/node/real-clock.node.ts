@@ -1,34 +1,28 @@
-/** The `Clock` implementation backed by Node's timers. It keeps real time whatever a test has faked. */
+/** The `Clock` implementation backed by Node's timers. Only its wall time follows a test's fake clock. */
 import type { Clock, Timer } from '#00-introduction/world.js';
-import { type NodeTimers, REAL_TIMERS, realDateNow, restoreNextTick } from '#runtime/node/real-timers.node.js';
+import { dateNow, REAL_TIMERS, restoreNextTick } from '#runtime/node/real-timers.node.js';
 
 /** The maximum delay of `setTimeout`. A longer delay would fire immediately. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 export class RealClock implements Clock {
-  private readonly timers: NodeTimers;
-
-  constructor(timers = REAL_TIMERS) {
-    this.timers = timers;
-  }
-
   monotonicMs(): number {
     // A client or server reads the clock whenever it is active.
     restoreNextTick();
-    return this.timers.now();
+    return REAL_TIMERS.now();
   }
 
   wallMs(): number {
-    return realDateNow();
+    return dateNow();
   }
 
   schedule(delayMs: number, run: () => void, isBackground = false): Timer {
-    return new RealTimer(this.timers, this.monotonicMs() + delayMs, run, isBackground);
+    return new RealTimer(this.monotonicMs() + delayMs, run, isBackground);
   }
 
   atEndOfTurn(run: () => void): void {
     // `setImmediate` runs in the check phase, right after the poll phase has read every ready socket.
-    this.timers.setImmediate(run);
+    REAL_TIMERS.setImmediate(run);
   }
 }
 
@@ -48,14 +42,12 @@ export function timeoutSignal(delayMs: number): AbortSignal {
  * fires and re-arms if time remains.
  */
 class RealTimer implements Timer {
-  private readonly timers: NodeTimers;
   private readonly dueMs: number;
   private readonly run: () => void;
   private readonly isBackground: boolean;
   private timeout: NodeJS.Timeout;
 
-  constructor(timers: NodeTimers, dueMs: number, run: () => void, isBackground: boolean) {
-    this.timers = timers;
+  constructor(dueMs: number, run: () => void, isBackground: boolean) {
     this.dueMs = dueMs;
     this.run = run;
     this.isBackground = isBackground;
@@ -63,17 +55,17 @@ class RealTimer implements Timer {
   }
 
   cancel(): void {
-    this.timeout.close();
+    REAL_TIMERS.clearTimeout(this.timeout);
   }
 
   private arm(): NodeJS.Timeout {
-    const remainingMs = Math.ceil(this.dueMs - this.timers.now());
-    const timeout = this.timers.setTimeout(this.onTimeout, Math.min(remainingMs, MAX_TIMEOUT_MS));
+    const remainingMs = Math.ceil(this.dueMs - REAL_TIMERS.now());
+    const timeout = REAL_TIMERS.setTimeout(this.onTimeout, Math.min(remainingMs, MAX_TIMEOUT_MS));
     return this.isBackground ? timeout.unref() : timeout;
   }
 
   private readonly onTimeout = (): void => {
-    if (this.timers.now() < this.dueMs) this.timeout = this.arm();
+    if (REAL_TIMERS.now() < this.dueMs) this.timeout = this.arm();
     else this.run();
   };
 }

@@ -15,7 +15,6 @@ import { userInfo } from 'node:os';
 import { types } from 'node:util';
 import { DiskError, type Log, NetworkError } from '#00-introduction/world.js';
 import { type AuditEvent, formatAuditEvent } from '#runtime/audit-event.js';
-import { REAL_CLOCK } from '#runtime/node/real-clock.node.js';
 import { printable, printableJson } from '#runtime/printable.js';
 
 export type LogLevel = 'info' | 'warn' | 'error';
@@ -76,13 +75,11 @@ export class RealLog implements Log {
   }
 
   private writeJson(level: string, fields: object): void {
-    this.write(`${printableJson({ time: timestamp(), level, ...fields })}\n`);
+    this.write(`${printableJson({ time: new Date().toISOString(), level, ...fields })}\n`);
   }
 }
 
-const timestamp = (): string => new Date(REAL_CLOCK.wallMs()).toISOString();
-
-const linePrefix = (level: string): string => `${timestamp()} ${level.toUpperCase().padEnd(5)} `;
+const linePrefix = (level: string): string => `${new Date().toISOString()} ${level.toUpperCase().padEnd(5)} `;
 
 /** Falls back to the numeric UID, because a container may run as a user that has no name. */
 function processUserName(): string {

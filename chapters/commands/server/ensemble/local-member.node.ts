@@ -113,7 +113,6 @@ export class LocalMember {
 
   /** Sends a signal and waits for the process to exit. */
   async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
-    restoreNextTick();
     this.child?.kill(signal);
     await this.exited;
   }
