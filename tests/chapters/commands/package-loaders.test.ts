@@ -4,11 +4,14 @@
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, type TestContext, test } from 'vitest';
+import { beforeAll, describe, expect, onTestFailed, type TestContext, test } from 'vitest';
 import * as clientSources from '#client.node.js';
 import * as sources from '#index.node.js';
+import { freePort } from '#runtime/node/free-port.node.js';
 import { describeServers } from '#tests/harness/describe-servers.js';
+import { eventually } from '#tests/harness/eventually.node.js';
 import { installPacked, type PackedPackage, runOrThrow } from '#tests/harness/packed-package.node.js';
+import { isWindows } from '#tests/harness/platform.node.js';
 import { projectPath } from '#tests/harness/project-files.node.js';
 import { siteExample } from '#tests/harness/site-example.node.js';
 import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
@@ -67,15 +70,18 @@ test('constants', () => {
   expect(() => expect(CreateMode).toEqual({})).toThrow('"ephemeral": 1');
 });`;
 
-/** Uses each kind of timer and clock of the package. It runs after a test has faked all of them. */
+/** Uses each kind of timer and clock of the package. It runs after a test has faked all of them, with the date at 0. */
 const KEEP_TIME = `
 async function keepTime() {
-  const { connect, openDiscovery, startServer } = require('zoowalk');
+  const { connect, openDiscovery, SnowflakeIds, startServer } = require('zoowalk');
   const server = await startServer({ config: { tickTime: '50', maxSessionTimeout: '60000' } });
   const client = await connect(server.connectString, { sessionTimeoutMs: 60000 });
   await client.create('/a');
   const { ctime } = await client.exists('/a');
-  if (ctime < Date.UTC(2020)) throw new Error('the server uses the fake date: ' + ctime);
+  if (ctime !== 0) throw new Error('the server ignores the fake date: ' + ctime);
+  const ids = new SnowflakeIds(client, '/ids');
+  // These are more IDs than fit into the one millisecond that the clock shows.
+  for (let i = 0; i < 5000; i++) await ids.next();
   const timeout = await openDiscovery(() => new Promise(() => {}), '/s', { timeoutMs: 1 }).catch((error) => error);
   if (!timeout.message.includes('no session within 1 ms')) throw timeout;
   await server.restart();
@@ -87,18 +93,61 @@ async function keepTime() {
 }
 `;
 
-describe('the package keeps real time if it is loaded after', () => {
-  test('mock.timers of node:test', async () => {
-    const program = `require('node:test').mock.timers.enable();${KEEP_TIME}keepTime();`;
+describe('timeouts keep real time if the package is loaded after', () => {
+  test('mock.timers of node:test, and a spy on performance.now', async () => {
+    const program = `const { mock } = require('node:test');
+      mock.timers.enable();
+      mock.method(performance, 'now', () => 0);${KEEP_TIME}keepTime();`;
     const { stdout } = await runOrThrow(process.execPath, ['a.cjs'], createCaseDir({ 'a.cjs': program }));
     expect(stdout).toBe('kept real time\n');
   });
 
   test('the fake timers of Sinon, which include process.nextTick', async (context) => {
-    const fakeTimers = join(await jestModules(context), '@sinonjs/fake-timers');
+    const fakeTimers = join(await cachedModules(context, 'jest', '30'), '@sinonjs/fake-timers');
     const program = `require(process.argv[2]).install();${KEEP_TIME}keepTime();`;
     const { stdout } = await runOrThrow(process.execPath, ['a.cjs', fakeTimers], createCaseDir({ 'a.cjs': program }));
     expect(stdout).toBe('kept real time\n');
+  });
+});
+
+test.each([
+  ['Date.now', 'Date.now = () => laterMs'],
+  ['the global Date', 'globalThis.Date = class extends Date { static now = () => laterMs }'],
+])('a test expires a TTL node by replacing %s', async (_, fake) => {
+  const program = `${IMPORT}
+    const config = { extendedTypesEnabled: 'true', 'znode.container.checkIntervalMs': '10' };
+    const server = await startServer({ config });
+    const client = await connect(server.connectString);
+    await client.create('/lease', '', { mode: CreateMode.persistentWithTtl, ttlMs: 3_600_000 });
+    const laterMs = Date.now() + 7_200_000;
+    ${fake};
+    await client.create('/later');
+    if ((await client.exists('/later')).ctime !== laterMs) throw new Error('the server ignores the fake date');
+    await new Promise((resolve) => client.exists('/lease', { watch: resolve }).then((stat) => stat ?? resolve()));
+    await client.close();
+    await server.close();`;
+  await runOrThrow(process.execPath, ['a.mjs'], createCaseDir({ 'a.mjs': program }));
+});
+
+describe.skipIf(isWindows)('the site’s npm scripts stop their server', () => {
+  test.each([
+    ['after the tests have passed', 0],
+    ['after a test has failed', 1],
+  ])('%s', async (_, status) => {
+    const port = await freePort();
+    const cwd = createCaseDir({
+      'package.json': siteExample('package.json'),
+      'zoo.cfg': `dataDir=data\nclientPort=${port}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n`,
+      'a.test.mjs': `${IMPORT}await (await connect('127.0.0.1:${port}')).close();
+        console.log('was served');
+        process.exitCode = ${status};`,
+    });
+    const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
+    onTestFailed(() => void process.kill(Number(read('zoowalk.pid'))));
+    const { exitCode, stdout, stderr } = await runProgram('npm', ['test'], { cwd });
+    expect(stdout, stderr).toContain('was served');
+    expect(exitCode).toBe(status);
+    await eventually('the server stops', () => read('zoowalk.log').includes('shutting down: received SIGTERM'));
   });
 });
 
@@ -138,8 +187,22 @@ describe('the package loads in', () => {
     await runOrThrow(process.execPath, ['whole.mjs'], dir);
   });
 
+  test('Bun, by require and by import, and in its test runner with a fake date', async (context) => {
+    const bun = join(await cachedModules(context, 'bun', '1'), '.bin/bun');
+    const dir = createCaseDir({
+      'a.cjs': `${REQUIRE}${USE}use();`,
+      'a.mjs': `${IMPORT}${USE}await use();`,
+      'a.test.js': `const { setSystemTime, test } = require('bun:test');
+        setSystemTime(new Date(0));${KEEP_TIME}test('a', keepTime, ${HANG_TIMEOUT_MS});`,
+    });
+    await runOrThrow(bun, ['a.cjs'], dir);
+    await runOrThrow(bun, ['a.mjs'], dir);
+    await runOrThrow(bun, [join(packed.installed, 'dist/zoowalk.js'), '--version'], dir);
+    expect((await runOrThrow(bun, ['test'], dir)).stdout).toContain('kept real time');
+  });
+
   test('Jest with its default configuration, and after its fake timers', async (context) => {
-    const jest = join(await jestModules(context), 'jest/bin/jest.js');
+    const jest = join(await cachedModules(context, 'jest', '30'), 'jest/bin/jest.js');
     const dir = createCaseDir({
       'a.test.js': `${REQUIRE}${USE}test('a', use);${COMPARE}`,
       'fake.test.js': `jest.useFakeTimers({ now: 0 });${KEEP_TIME}test('a', keepTime, ${HANG_TIMEOUT_MS});`,
@@ -153,22 +216,22 @@ describe('the package loads in', () => {
 });
 
 /**
- * Installs Jest into node_modules/.cache on first use. It is not a dev dependency, because it is larger than all the
- * others together.
- * @returns the node_modules directory that has Jest and its dependencies
+ * Installs Jest or Bun into node_modules/.cache on first use. They are too large to be dev dependencies.
+ * @returns the node_modules directory that has the package and its dependencies
  */
-async function jestModules(context: TestContext): Promise<string> {
-  const dir = projectPath('node_modules/.cache/zoowalk-jest');
+async function cachedModules(context: TestContext, name: string, major: string): Promise<string> {
+  const dir = projectPath(`node_modules/.cache/zoowalk-${name}`);
   const modules = join(dir, 'node_modules');
   // npm writes this file last, so it marks a complete installation.
   if (existsSync(join(modules, '.package-lock.json'))) return modules;
   mkdirSync(dir, { recursive: true });
-  writeFileSync(join(dir, 'package.json'), '{ "private": true }');
-  // The date fixes the versions of Jest and of all its dependencies.
-  const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--before=2026-10-01', 'jest@30'];
+  // Bun's install script puts its executable in place.
+  writeFileSync(join(dir, 'package.json'), '{ "private": true, "allowScripts": { "bun": true } }');
+  // The date fixes the versions of the package and of all its dependencies.
+  const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--before=2026-10-01', `${name}@${major}`];
   const env = { NODE_EXTRA_CA_CERTS: process.env.ZOOWALK_REGISTRY_CA_CERTS ?? '' };
   const { exitCode, stderr } = await runProgram('npm', install, { cwd: dir, env, timeoutMs: 2 * HANG_TIMEOUT_MS });
-  if (exitCode !== 0 && !peersAreRequired()) context.skip(`npm cannot install Jest here: ${stderr}`);
+  if (exitCode !== 0 && !peersAreRequired()) context.skip(`npm cannot install ${name} here: ${stderr}`);
   expect(exitCode, stderr).toBe(0);
   return modules;
 }
