@@ -17,7 +17,7 @@ export class RealClock implements Clock {
   }
 
   schedule(delayMs: number, run: () => void, isBackground = false): Timer {
-    return new RealTimer(this.monotonicMs() + delayMs, run, isBackground);
+    return new RealTimer(this.monotonicMs(), delayMs, run, isBackground);
   }
 
   atEndOfTurn(run: () => void): void {
@@ -47,25 +47,25 @@ class RealTimer implements Timer {
   private readonly isBackground: boolean;
   private timeout: NodeJS.Timeout;
 
-  constructor(dueMs: number, run: () => void, isBackground: boolean) {
-    this.dueMs = dueMs;
+  constructor(startMs: number, delayMs: number, run: () => void, isBackground: boolean) {
+    this.dueMs = startMs + delayMs;
     this.run = run;
     this.isBackground = isBackground;
-    this.timeout = this.arm();
+    this.timeout = this.arm(delayMs);
   }
 
   cancel(): void {
     REAL_TIMERS.clearTimeout(this.timeout);
   }
 
-  private arm(): NodeJS.Timeout {
-    const remainingMs = Math.ceil(this.dueMs - REAL_TIMERS.now());
-    const timeout = REAL_TIMERS.setTimeout(this.onTimeout, Math.min(remainingMs, MAX_TIMEOUT_MS));
+  private arm(remainingMs: number): NodeJS.Timeout {
+    const timeout = REAL_TIMERS.setTimeout(this.onTimeout, Math.min(Math.ceil(remainingMs), MAX_TIMEOUT_MS));
     return this.isBackground ? timeout.unref() : timeout;
   }
 
   private readonly onTimeout = (): void => {
-    if (REAL_TIMERS.now() < this.dueMs) this.timeout = this.arm();
+    const remainingMs = this.dueMs - REAL_TIMERS.now();
+    if (remainingMs > 0) this.timeout = this.arm(remainingMs);
     else this.run();
   };
 }

@@ -24,7 +24,7 @@ export const REAL_TIMERS: NodeTimers = {
 };
 
 /** `Date.now`, even if it is a fake, unless a test has left a mock that has no `now` or that returns nothing. */
-export const dateNow = (): number => Math.floor(Date.now?.() ?? performance.timeOrigin + REAL_TIMERS.now());
+export const dateNow = (): number => Date.now?.() ?? Math.floor(performance.timeOrigin + REAL_TIMERS.now());
 
 /** Jest gives each test file a copy of `process`, but Node's own modules use the original. */
 const realProcess: NodeJS.Process = runInThisContext('globalThis.process') ?? process;
