@@ -78,8 +78,9 @@ test('a read-only server, which cannot fence, is used meanwhile', async () => {
   client.create('/late').catch(() => {});
   for (const member of zoo.members.slice(1)) member.crash();
   await zoo.settle(client.until('lost'));
-  zoo.simulation.network.heal();
   await zoo.simulation.runFor(30_000);
+  zoo.simulation.network.heal();
+  await zoo.simulation.runFor(1.5 * RENEWING.sessionTimeoutMs);
   expect(client.state).toBe('ConnectedReadOnly');
   for (const member of zoo.members.slice(1)) await zoo.settle(member.start());
   await zoo.settle(client.until('connected', { timeoutMs: 60_000 }));

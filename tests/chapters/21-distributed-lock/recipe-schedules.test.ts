@@ -178,6 +178,7 @@ describe('when the server removes empty containers,', () => {
           new Barrier(alice, '/a/gate').set(),
         ]);
       await Promise.all([useAll(), sleep(alice.world, 20).then(useAll), sleep(alice.world, 40).then(useAll)]);
+      await useAll();
       for (const path of ['/a/ids', '/a/count', '/a/gate']) await aboveLock(alice, path, async () => {});
       expect((await alice.getChildren('/a')).children.sort()).toEqual(['count', 'gate', 'ids']);
       expect(containerWarnings(run)).toEqual([]);

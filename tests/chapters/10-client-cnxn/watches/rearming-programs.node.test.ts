@@ -132,10 +132,10 @@ test('a follower that another one stops and starts on every event sees the next 
     stop();
     stop = follow('inner', 3, () => reads++);
   });
-  for (let i = 0; i < 20; i++) {
+  for (let round = 0; round < 10; round++) {
+    await run.outage();
     await run.outage();
     reads = 0;
-    if (i % 5 < 4) continue;
     await run.step({ fault: null, changed: '/c' });
     expect(reads).toBe(1);
   }
