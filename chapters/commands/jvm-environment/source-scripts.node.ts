@@ -59,8 +59,9 @@ export interface SourcedScript {
 /** How long to wait for a background job that keeps the shell's output open. */
 const TIMEOUT_MS = 20_000;
 const MAX_ERRORS_LENGTH = 1000;
-/** The shell abandons the file, runs a flag as a command, or is `sh` and meets Bash's syntax. */
-const SKIPS_LINES = /syntax error(: unexpected end| near)|unexpected EOF|stopped early|(-D\S+=|\+=|\[\[).*not found/;
+/** The shell abandons the file, runs a flag or its variable as a command, or is `sh` and meets Bash's syntax. */
+const SKIPS_LINES =
+  /syntax error(: unexpected end| near)|unexpected EOF|stopped early|(-D\S+=|FLAGS:|\+=|\[\[).*not found/;
 
 export function findShells({ PATH = '' }: Environment): Shells {
   // On Windows, `bash` may start WSL, which has other files and variables.

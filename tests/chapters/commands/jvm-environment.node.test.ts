@@ -106,6 +106,7 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     [`JVMFLAGS=-Xmx1g -Dzookeeper.ssl.keyStore.password=hunter2 ${FLAG}`, 'command not found'],
     [`JVMFLAGS=-D${LOGIN}=$(cat none)`, 'cat: none'],
     [`[ $1 = start-foreground ] && JVMFLAGS=${FLAG}`, 'depend on'],
+    [`SERVER_JVMFLAGS = "${FLAG}"`, 'command not found'],
     [`[ -n "$2" ] && JVMFLAGS=${FLAG}`, 'depend on'],
   ])('%j loses the login, unless zoo.cfg or an option sets it', (text, reason) => {
     const dir = configDirWith({ 'java.env': text, 'zoo.cfg': '#sessionRequireClientSASLAuth=true' });
