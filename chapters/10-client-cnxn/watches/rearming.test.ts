@@ -154,6 +154,22 @@ test('a function that a session event sets again keeps getting session events', 
   expect([first.mock.calls.length, second.mock.calls.length]).toEqual([4, 4]);
 });
 
+test('two subscribers that set both of their functions again keep getting session events', async () => {
+  const { client, reconnect } = await setUp();
+  const drops = [0, 0];
+  const watchers = drops.map(
+    (_, index): Watcher =>
+      ({ state }) => {
+        if (state === 'Disconnected') drops[index] = (drops[index] ?? 0) + 1;
+        subscribe();
+      },
+  );
+  const subscribe = (): unknown => watchers.map((watch) => client.getData('/config', { watch }));
+  subscribe();
+  for (let i = 0; i < 3; i++) await reconnect();
+  expect(drops).toEqual([3, 3]);
+});
+
 test('closures that changes multiply cause a warning at 500', async () => {
   const { zoo, client, change } = await setUp();
   const warnings = () => JSON.stringify(zoo.simulation.machine('alice').logEntries).match(/watch \(data \/config\)/g);

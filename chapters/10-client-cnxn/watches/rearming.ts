@@ -86,14 +86,20 @@ export function lineageFinder(world: World, watcher: Watcher): (watch: string, o
   const call = running ?? tracker?.current();
   return (watch, others) => {
     const inherited = call?.lineages.get(watch);
-    const isFirstClosure = (call?.replacements.get(watch) ?? watcher) === watcher;
-    if (call && isFirstClosure && inherited?.world === world && isSameFunction(call.watcher, watcher)) {
+    if (call && inherited?.world === world && isReplacement(watcher, call, watch, others)) {
       call.replacements.set(watch, watcher);
       return inherited;
     }
     if (!call?.stemsFromSessionEvent) return { world, watch, isMuted: false, latest: watcher };
     return others.get(watcher)?.lineage ?? { world, watch, isMuted: hasUnmutedTwin(watcher, others), latest: watcher };
   };
+}
+
+function isReplacement(watcher: Watcher, call: WatcherCall, watch: string, others: Watchers): boolean {
+  const earlier = call.replacements.get(watch);
+  if (earlier) return earlier === watcher;
+  // A function that is registered already is a subscriber in its own right.
+  return watcher === call.watcher || (!others.has(watcher) && isSameFunction(call.watcher, watcher));
 }
 
 /** The first closure of a function on a watch stays unmuted, because it cannot be a copy. */

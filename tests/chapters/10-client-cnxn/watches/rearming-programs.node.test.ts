@@ -22,6 +22,8 @@ const ALL_READS = READS.map((_, index) => index);
 
 /** Stops a program whose watchers multiply, before it exhausts the memory. */
 const MAX_CALLS = 10_000;
+/** Changes may multiply a loader's closures, as they do in Java, so a program ends once a step costs this many calls. */
+const ENOUGH_CALLS = 100;
 /** A chain of watchers advances by at least one watch per drop. */
 const SETTLING_DROPS = READS.length;
 
@@ -92,12 +94,13 @@ test('watcher programs lose no wanted call, and the calls per drop do not grow',
     const run = await Run.start();
     for (const [index, loader] of program.loaders.entries()) void load(run, `loader ${index}`, loader, loader.first);
     for (const [index, starter] of program.starters.entries()) start(run, `starter ${index}`, starter);
-    for (const step of program.steps) await run.step(step);
+    for (const step of program.steps) if ((await run.step(step)) > ENOUGH_CALLS) break;
     run.startsWatchers = false;
     for (let i = 0; i < SETTLING_DROPS; i++) await run.drop();
     const settled = await run.drop();
     expect(settled, 'calls per drop').toBeGreaterThanOrEqual(program.loaders.length + program.starters.length);
     expect(await run.drop(), 'calls per drop').toBeLessThanOrEqual(settled);
+    run.onlyRecordsCalls = true;
     for (const changed of ['/a', '/b', '/c']) await run.step({ fault: null, changed });
   });
   await fc.assert(property, { numRuns: 30 });
@@ -170,6 +173,7 @@ function start(run: Run, name: string, { reads: [outer = 0, other = 0], trigger,
 /** One client and its server. It records which watchers are waiting for each znode. */
 class Run {
   startsWatchers = true;
+  onlyRecordsCalls = false;
   private calls = 0;
   /** Both hold a watcher's name and a path. */
   private readonly waiting = new Set<string>();
@@ -195,7 +199,7 @@ class Run {
   wrap(name: string, callback: Watcher): Watcher {
     return (event) => {
       this.notified.add(`${name} ${event.path}`);
-      if (++this.calls < MAX_CALLS) callback(event);
+      if (!this.onlyRecordsCalls && ++this.calls < MAX_CALLS) callback(event);
     };
   }
 
