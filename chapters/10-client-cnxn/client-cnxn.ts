@@ -276,6 +276,7 @@ export class ClientCnxn {
   private onConnectResponse(socket: ClientCnxnSocket, response: ConnectResponse): void {
     this.stopTimer();
     if (response.timeOut <= 0) {
+      this.session.hasUnansweredRequests &&= response.readOnly;
       this.expire('the server refused to resume it');
       return;
     }
@@ -444,7 +445,7 @@ export class ClientCnxn {
   private armExpiryTimer(): void {
     const renews = this.onExpired !== null;
     if (this.session.isResumable) this.expiry.start(this.isClosing || !this.keepAlive.awaitsReconnect(renews));
-    else if (this.notifier.state === 'Expired') this.expiry.hold(!this.keepAlive.awaitsNewSession);
+    else if (renews || this.handover) this.expiry.hold(!this.keepAlive.awaitsNewSession);
   }
 
   private expire(reason: string): void {

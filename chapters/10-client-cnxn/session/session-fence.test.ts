@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
 import { SessionFence } from '#10-client-cnxn/session/session-fence.js';
+import { SessionExpiry } from '#10-client-cnxn/session-expiry.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 
@@ -63,10 +64,28 @@ test('a server that never resumes a session is used after two session timeouts',
     return request.sessionId === NO_SESSION ? request : { ...request, lastZxidSeen: zxid(1n << 40n) };
   });
   onTestFinished(() => spy.mockRestore());
+  const { sessionId } = client;
   reconnect();
   await zoo.simulation.runFor(2 * RENEWING.sessionTimeoutMs);
   expect(client.status).toBe('lost');
   await zoo.settle(client.until('connected', { timeoutMs: RENEWING.sessionTimeoutMs }));
+  expect(client.sessionId - sessionId, 'sessions opened').toBe(2n);
+});
+
+test('a session that a server has reported as expired needs no fence', async () => {
+  const zoo = new SimulatedServer({ seed: 1 });
+  await zoo.settle(zoo.start());
+  const client = await zoo.settle(zoo.connect('alice', RENEWING));
+  using handshake = vi.spyOn(SessionFence.prototype, 'handshake');
+  zoo.simulation.network.partition('alice', 'server');
+  client.create('/late').catch(() => {});
+  await zoo.settle(client.until('suspended'));
+  const session = { id: client.sessionId, password: client.sessionPassword };
+  await zoo.settle(zoo.connect('bob', { session }).then((bob) => bob.close()));
+  zoo.simulation.network.heal();
+  await zoo.settle(client.until('lost'));
+  await zoo.settle(client.until('connected'));
+  expect(handshake).not.toHaveBeenCalled();
 });
 
 test('a read-only server, which cannot fence, is used meanwhile', async () => {
@@ -82,6 +101,8 @@ test('a read-only server, which cannot fence, is used meanwhile', async () => {
   zoo.simulation.network.heal();
   await zoo.simulation.runFor(1.5 * RENEWING.sessionTimeoutMs);
   expect(client.state).toBe('ConnectedReadOnly');
+  using hold = vi.spyOn(SessionExpiry.prototype, 'hold');
   for (const member of zoo.members.slice(1)) await zoo.settle(member.start());
   await zoo.settle(client.until('connected', { timeoutMs: 60_000 }));
+  expect(hold, 'the timer that keeps the process alive during the switch').toHaveBeenCalledWith(false);
 });

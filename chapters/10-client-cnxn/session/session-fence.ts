@@ -19,7 +19,7 @@ export class SessionFence {
   private attempts = 0;
   /** The servers whose latest handshake was for the old session. */
   private readonly askedServers = new Set<string>();
-  /** When the session has expired for certain, even if no server ever replies. */
+  /** When the session has expired for certain, even if no server ever resumes it. Null until one has proved writable. */
   private expiredMs: number | null = null;
 
   constructor(session: ClientSession) {
@@ -28,12 +28,13 @@ export class SessionFence {
 
   /**
    * @returns what a new connection sends. A server that has not replied to the old session's handshake may be read-only, so
-   * it gets `request` the next time.
+   * it gets `request` the next time, unless the client is already waiting for a writable one.
    */
-  handshake({ log }: World, address: Address, request: ConnectRequest): ConnectRequest {
+  handshake({ log, clock }: World, address: Address, request: ConnectRequest): ConnectRequest {
     const { id: sessionId, password: passwd, name } = this.session;
     if (++this.attempts === 2) log.warn(`the next session waits until a server has fenced off ${name}`);
-    if (this.askedServers.delete(formatAddress(address))) return request;
+    const isWaiting = this.expiredMs !== null && clock.monotonicMs() <= this.expiredMs;
+    if (!isWaiting && this.askedServers.delete(formatAddress(address))) return request;
     this.askedServers.add(formatAddress(address));
     // Resuming restarts the session's timeout, so ask for the shortest that the server allows.
     return { ...request, sessionId, passwd, lastZxidSeen: NO_ZXID, timeOut: 1, readOnly: false };
