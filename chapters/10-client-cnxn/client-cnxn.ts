@@ -276,7 +276,6 @@ export class ClientCnxn {
   private onConnectResponse(socket: ClientCnxnSocket, response: ConnectResponse): void {
     this.stopTimer();
     if (response.timeOut <= 0) {
-      this.session.hasUnansweredRequests &&= response.readOnly;
       this.expire('the server refused to resume it');
       return;
     }
@@ -361,6 +360,7 @@ export class ClientCnxn {
     if (this.state.kind === 'associating') {
       throwIfSessionRejected(archive);
       const response = readConnectResponse(archive);
+      this.session.hasUnansweredRequests &&= response.readOnly;
       const isAdmitted = this.handover?.pendingFence?.admits(this.world, socket.address, response) ?? true;
       if (isAdmitted) this.onConnectResponse(socket, response);
       else this.replaceConnection(socket);

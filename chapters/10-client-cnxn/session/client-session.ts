@@ -10,7 +10,7 @@ export class ClientSession {
   password: Buffer;
   /** Whether the ensemble knows the session. A session created by a read-only server does not count. */
   isResumable: boolean;
-  /** Whether requests of a lost connection may still arrive. Servers reject them once the session has been resumed. */
+  /** Whether requests of a lost connection may still arrive. They cannot once a writable server has answered a handshake. */
   hasUnansweredRequests = false;
 
   /** @param existing the session to resume; null for a new one */
@@ -29,6 +29,5 @@ export class ClientSession {
     this.id = sessionId;
     this.password = passwd ?? Buffer.alloc(SESSION_PASSWORD_BYTES);
     this.isResumable ||= !readOnly;
-    this.hasUnansweredRequests &&= readOnly;
   }
 }

@@ -115,7 +115,7 @@ test('a loader of two znodes costs four calls per drop, and each drop adds two c
   expect(await run.drop()).toBe(6);
 });
 
-test('a follower that another one stops and starts on every event sees the next change', async () => {
+test('a subscriber that another one stops and starts on every event sees the next change', async () => {
   const run = await Run.start();
   const follow = (name: string, read: number, onData: () => void): (() => void) => {
     let isStopped = false;
