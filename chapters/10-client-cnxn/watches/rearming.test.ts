@@ -170,12 +170,12 @@ test('two subscribers that set both of their functions again keep getting sessio
   expect(drops).toEqual([3, 3]);
 });
 
-test('closures that changes multiply cause a warning at 500', async () => {
+test('500 closures on one watch cause a warning', async () => {
   const { zoo, client, change } = await setUp();
   const warnings = () => JSON.stringify(zoo.simulation.machine('alice').logEntries).match(/watch \(data \/config\)/g);
   const read = (): void => {
     void client.getData('/config', { watch: () => read() });
-    void client.exists('/config', { watch: () => read() });
+    void client.exists('/config', { watch: (_) => read() });
   };
   read();
   await zoo.simulation.runFor(100);

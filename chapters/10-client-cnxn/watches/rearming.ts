@@ -17,6 +17,7 @@
  * - A watcher without a lineage, such as one with `once`, neither replaces nor is replaced.
  */
 import type { World } from '#00-introduction/world.js';
+import { stopRunaway } from '#10-client-cnxn/watches/runaway-closures.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 
 /** A watcher and its replacements on one watch. */
@@ -40,7 +41,7 @@ export interface WatcherCall {
 }
 
 /** The watchers of one watch. */
-export type Watchers = ReadonlyMap<Watcher, { readonly lineage?: Lineage | undefined }>;
+export type Watchers = Map<Watcher, { readonly lineage?: Lineage | undefined }>;
 
 /** Follows a call to a watcher across `await` and timers, on a platform that can. */
 export interface CallTracker {
@@ -86,12 +87,16 @@ export function lineageFinder(world: World, watcher: Watcher): (watch: string, o
   const call = running ?? tracker?.current();
   return (watch, others) => {
     const inherited = call?.lineages.get(watch);
-    if (call && inherited?.world === world && isReplacement(watcher, call, watch, others)) {
+    const isRearming = !!call && inherited?.world === world && isReplacement(watcher, call, watch, others);
+    const parent = call && isSameFunction(call.watcher, watcher) ? call.watcher : undefined;
+    const unmuted = { world, watch, isMuted: false, latest: watcher };
+    if (stopRunaway(watcher, parent, isRearming, others, world.log)) return unmuted;
+    if (isRearming) {
       call.replacements.set(watch, watcher);
       return inherited;
     }
-    if (!call?.stemsFromSessionEvent) return { world, watch, isMuted: false, latest: watcher };
-    return others.get(watcher)?.lineage ?? { world, watch, isMuted: hasUnmutedTwin(watcher, others), latest: watcher };
+    if (!call?.stemsFromSessionEvent) return unmuted;
+    return others.get(watcher)?.lineage ?? { ...unmuted, isMuted: hasUnmutedTwin(watcher, others) };
   };
 }
 
