@@ -6,6 +6,7 @@
  * A session event calls a one-shot watcher without removing it, so every reconnect would multiply these closures. The
  * closure that a call sets on the watcher's own watch therefore replaces it. Any other may be a copy, as above, or a new
  * subscriber that a shared helper has made. The client cannot tell which, so it keeps that closure, but mutes it.
+ * Closures that changes multiply are left to runaway-closures.ts.
  *
  * A watcher can be called several times before its first replacement is registered: for the disconnect, the reconnect
  * and a missed change. All of these replacements share its lineage, of which a watch keeps only the latest.

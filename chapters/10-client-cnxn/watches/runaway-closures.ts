@@ -2,8 +2,9 @@
  * A last resort against closures that multiply with every change, until the process runs out of memory (Zoowalk only). A
  * function that reads two znodes with `watch: () => load()` makes those if the znodes change in turn.
  *
- * Neither sign of this is enough alone. One watcher may start a thousand others, but those are not copies of copies. A
- * loader that ignores its outdated closures makes copies of copies, but only one of them sets its watch again.
+ * The evidence is that many copies of copies set one watch again. Neither half is enough alone: one watcher may start a
+ * thousand others, which are not copies of copies, and a loader that ignores its outdated closures makes copies of copies,
+ * of which only one sets its watch again.
  */
 import type { Log } from '#00-introduction/world.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
