@@ -44,14 +44,18 @@ export function stopRunaway(
     return false;
   }
   const { origin, copyDepth } = inherited;
-  const relatives = [...others.keys()].filter((other) => ancestries.get(other)?.origin === origin);
-  const isCopy = !isRearming && relatives.length > 0;
-  if (!known) ancestries.set(watcher, { origin, copyDepth: copyDepth + (isCopy ? 1 : 0), hasRearmed: isRearming });
-  const rearmed = relatives.filter((other) => ancestries.get(other)?.hasRearmed);
-  if (isRearming && !known && copyDepth > MAX_COPY_DEPTH && rearmed.length >= MAX_REARMED_RELATIVES) {
-    origin.isRunaway = true;
-    log.warn(WARNING);
+  // A function, because most calls need not search a watch that may have thousands of watchers.
+  const relatives = (): Watcher[] => [...others.keys()].filter((other) => ancestries.get(other)?.origin === origin);
+  if (!known) {
+    const isCopy = !isRearming && relatives().length > 0;
+    ancestries.set(watcher, { origin, copyDepth: copyDepth + (isCopy ? 1 : 0), hasRearmed: isRearming });
+    if (isRearming && copyDepth > MAX_COPY_DEPTH && relatives().filter(hasRearmed).length >= MAX_REARMED_RELATIVES) {
+      origin.isRunaway = true;
+      log.warn(WARNING);
+    }
   }
-  if (origin.isRunaway) for (const other of relatives) others.delete(other);
+  if (origin.isRunaway) for (const other of relatives()) others.delete(other);
   return origin.isRunaway;
 }
+
+const hasRearmed = (watcher: Watcher): boolean => ancestries.get(watcher)?.hasRearmed === true;
