@@ -4,9 +4,11 @@
  *
  * @apache curator.DistributedAtomicLong, curator.SharedCount
  */
+
 import { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { parentOf } from '#06-network-protocol/znode/paths.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
@@ -247,8 +249,7 @@ export class Counter {
       warnIfPossibleContainer(session.world, path, stat, 'the counter restarts at 0');
       return { op: 'setData', path, data, version: stat.version };
     }
-    const parent = path.slice(0, path.lastIndexOf('/')) || '/';
-    await withRetry(session, () => session.ensurePath(parent, { signal }), signal);
+    await withRetry(session, () => session.ensurePath(parentOf(path), { signal }), signal);
     return { op: 'create', path, data };
   }
 }

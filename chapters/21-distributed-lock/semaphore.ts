@@ -13,6 +13,7 @@
  */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { parentOf } from '#06-network-protocol/znode/paths.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
@@ -180,7 +181,7 @@ export class Semaphore {
       if (!/^\d+$/.test(recorded) || Number(recorded) === this.count) return;
       throw new InvalidArgumentError(`the semaphore ${path} has ${recorded} leases, not ${this.count}`);
     }
-    await session.ensurePath(path.slice(0, path.lastIndexOf('/')) || '/', { signal });
+    await session.ensurePath(parentOf(path), { signal });
     try {
       await session.create(path, String(this.count), { signal });
     } catch (error) {

@@ -7,6 +7,7 @@
 
 import { Buffer } from 'node:buffer';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { parentOf } from '#06-network-protocol/znode/paths.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -83,7 +84,7 @@ const withContainerWarning = (client: ZooKeeper): ZooKeeper =>
       return node;
     },
     ensurePath: async (path) => {
-      await client.ensurePath(path.slice(0, path.lastIndexOf('/')) || '/');
+      await client.ensurePath(parentOf(path));
       await client.create(path, NO_IDS_RESERVED).catch((error: unknown) => {
         if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
       });

@@ -1,6 +1,6 @@
 /**
- * Validates znode paths. The client and the server use the same rules: the client to report errors early, and the
- * server because it cannot trust clients.
+ * Validates, splits and joins znode paths. The client and the server validate by the same rules: the client to report
+ * errors early, and the server because it cannot trust clients.
  *
  * @apache common.PathUtils
  */
@@ -50,3 +50,7 @@ function isForbidden(unit: number): boolean {
   if (unit > 0x1f && unit < 0x7f) return false;
   return unit <= 0x9f || (unit >= 0xd800 && unit <= 0xf8ff) || unit >= 0xfff0;
 }
+
+export const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));
+
+export const childPath = (parent: string, name: string): string => `${parent === '/' ? '' : parent}/${name}`;

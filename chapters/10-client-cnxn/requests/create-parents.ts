@@ -4,13 +4,15 @@
  *
  * @apache curator.CreateBuilder.creatingParentsIfNeeded
  */
+
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { parentOf } from '#06-network-protocol/znode/paths.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
-import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { type CallOptions, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { NO_CHROOT } from '#10-client-cnxn/requests/chroot.js';
 import type { ClientRequest } from '#10-client-cnxn/requests/client-request.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { CreateNodeOptions, CreateOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { createRequest } from '#10-client-cnxn/requests/write-requests.js';
 
@@ -33,7 +35,7 @@ export function submitCreate<T>(
       try {
         return await cnxn.submit(request, limits);
       } catch (error) {
-        if (!hasCode(error, ErrorCode.NoNode)) throw error;
+        if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
       }
       await createAncestor(cnxn, parentOf(serverPath), { mode, ...limits });
     }
@@ -59,13 +61,9 @@ export async function createAncestor(
       await cnxn.submit({ ...request, path }, options);
       return;
     } catch (error) {
-      if (hasCode(error, ErrorCode.NodeExists)) return;
-      if (!hasCode(error, ErrorCode.NoNode) || serverPath === '/') throw error;
+      if (hasErrorCode(error, ErrorCode.NodeExists)) return;
+      if (!hasErrorCode(error, ErrorCode.NoNode) || serverPath === '/') throw error;
     }
     await createAncestor(cnxn, parentOf(serverPath), options);
   }
 }
-
-const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';
-
-const hasCode = (error: unknown, code: ErrorCode): boolean => error instanceof OperationError && error.code === code;

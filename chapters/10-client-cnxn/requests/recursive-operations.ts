@@ -5,11 +5,14 @@
  *
  * @apache ZKUtil
  */
-import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
+
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { childPath } from '#06-network-protocol/znode/paths.js';
 import type { ClientCnxn } from '#10-client-cnxn/client-cnxn.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import { createAncestor } from '#10-client-cnxn/requests/create-parents.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import { existsRequest, getChildrenRequest } from '#10-client-cnxn/requests/read-requests.js';
 import {
   type CreateOptions,
@@ -47,7 +50,10 @@ export async function ensurePath(cnxn: ClientCnxn, path: string, options: Create
 
 export async function deleteRecursive(cnxn: ClientCnxn, path: string, limits?: CallOptions): Promise<void> {
   if (cnxn.chroot.toServer(checkedPath(path)) === '/') throw new InvalidArgumentError('cannot delete the root node');
-  const paths = await listSubtree(cnxn, path, limits);
+  const paths = await listSubtree(path, async (parent) => {
+    const { children } = await cnxn.submit(getChildrenRequest(cnxn.chroot, parent, undefined), limits);
+    return children;
+  });
   let hasNewChildren = false;
   while (paths.length > 0) {
     // Start from the end of the list, so that children are deleted before their parents.
@@ -62,27 +68,20 @@ export async function deleteRecursive(cnxn: ClientCnxn, path: string, limits?: C
   if (hasNewChildren) await deleteRecursive(cnxn, path, limits).catch(ignoreNoNode);
 }
 
-/** Lists a subtree in breadth-first order. */
-async function listSubtree(cnxn: ClientCnxn, path: string, limits: CallOptions | undefined): Promise<string[]> {
-  const listChildPaths = async (parent: string): Promise<string[]> => {
-    const { children } = await cnxn.submit(getChildrenRequest(cnxn.chroot, parent, undefined), limits);
-    return children.map((name) => (parent === '/' ? `/${name}` : `${parent}/${name}`));
-  };
-  const paths = [path, ...(await listChildPaths(path))];
+/**
+ * Lists a subtree in breadth-first order, and skips the descendants that are deleted meanwhile.
+ * @param listChildren returns the names of a node's children
+ */
+export async function listSubtree(root: string, listChildren: (path: string) => Promise<string[]>): Promise<string[]> {
+  const listPaths = async (path: string): Promise<string[]> =>
+    (await listChildren(path)).map((name) => childPath(path, name));
+  const paths = [root, ...(await listPaths(root))];
   for (let visited = 1; visited < paths.length; ) {
     const batch = paths.slice(visited, visited + BATCH_SIZE);
     visited += batch.length;
-    for (const childPaths of await Promise.all(batch.map((nodePath) => listChildPaths(nodePath).catch(ignoreNoNode)))) {
+    for (const childPaths of await Promise.all(batch.map((path) => listPaths(path).catch(ignoreNoNode)))) {
       for (const child of childPaths ?? []) paths.push(child);
     }
   }
   return paths;
-}
-
-const hasErrorCode = (error: unknown, code: ErrorCode): boolean =>
-  error instanceof KeeperException && error.code === code;
-
-/** NoNode means that another client deleted the node first. */
-function ignoreNoNode(error: unknown): undefined {
-  if (!hasErrorCode(error, ErrorCode.NoNode)) throw error;
 }

@@ -9,7 +9,9 @@
  *
  * @apache ZKWatchManager
  */
+
 import type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
+import { parentOf } from '#06-network-protocol/znode/paths.js';
 import type { Lineage, Watchers } from '#10-client-cnxn/watches/rearming.js';
 import { ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
 import {
@@ -255,8 +257,6 @@ const REMOVAL_EVENTS: Readonly<Record<WatchKind, EventTypeName>> = {
   persistent: 'PersistentWatchRemoved',
   persistentRecursive: 'PersistentWatchRemoved',
 };
-
-const parentOf = (path: string): string => path.slice(0, Math.max(1, path.lastIndexOf('/')));
 
 function addAll(from: Registrations | undefined, to: WatchRegistration[]): void {
   if (from) for (const registration of from.values()) to.push(registration);

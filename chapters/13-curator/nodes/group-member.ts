@@ -10,6 +10,7 @@
 
 import type { Buffer } from 'node:buffer';
 import type { Log } from '#00-introduction/world.js';
+import { childPath } from '#06-network-protocol/znode/paths.js';
 import { CALL_OPTIONS, type CallOptions, pickLimits, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkArgument, checkedPath, checkOptions, type Data } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -110,8 +111,6 @@ export class GroupMember extends CachedList<Member> implements AsyncDisposable {
     return this.close();
   }
 }
-
-const childPath = (parent: string, name: string): string => `${parent === '/' ? '' : parent}/${name}`;
 
 const isSameData = (a: Buffer | null, b: Buffer | null): boolean =>
   a === b || (a !== null && b !== null && a.equals(b));

@@ -3,11 +3,13 @@
  *
  * Invariant: every write and delete is conditional on the version of a node that was not a successor's when it was read.
  */
+
 import type { Buffer } from 'node:buffer';
 import type { ACL, Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { parentOf } from '#06-network-protocol/znode/paths.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { NodeClaim } from '#13-curator/nodes/node-claim.js';
 import { replaceNode } from '#13-curator/nodes/replace-node.js';
@@ -154,7 +156,7 @@ export class NodeWriter {
 
   private async createParents(session: ZooKeeper): Promise<void> {
     const { path, signal } = this;
-    const parent = path.slice(0, path.lastIndexOf('/')) || '/';
+    const parent = parentOf(path);
     // NoNode means that the server has just deleted an empty container. The next attempt creates it again.
     await session.ensurePath(parent, { mode: CreateMode.container, ...this.aclOption, signal }).catch(ignoreNoNode);
   }

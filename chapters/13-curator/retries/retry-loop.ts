@@ -4,10 +4,12 @@
  *
  * @apache curator.RetryLoop
  */
-import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { trackCleanup } from '#13-curator/retries/cleanups.js';
 import { retryLoop } from '#13-curator/retry.js';
+
+export { hasErrorCode, ignoreNoNode };
 
 /** Short, because other clients may be waiting for a lock. Not 0, to avoid a thundering herd on the next server. */
 const MAX_BACKOFF_MS = 100;
@@ -29,12 +31,3 @@ export const withRetry = <T>(client: ZooKeeper, run: () => Promise<T>, signal?: 
 export async function guaranteedDelete(client: ZooKeeper, path: string): Promise<void> {
   await trackCleanup(client, withRetry(client, () => client.delete(path)).catch(ignoreNoNode));
 }
-
-/** A `catch` handler that turns NoNode into null and rethrows any other error. */
-export function ignoreNoNode(error: unknown): null {
-  if (hasErrorCode(error, ErrorCode.NoNode)) return null;
-  throw error;
-}
-
-export const hasErrorCode = (error: unknown, code: ErrorCode): boolean =>
-  error instanceof KeeperException && error.code === code;

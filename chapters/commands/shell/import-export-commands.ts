@@ -2,6 +2,7 @@
 import { Buffer } from 'node:buffer';
 import type { ACL } from '#05-jute/records/data.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
+import { childPath, parentOf } from '#06-network-protocol/znode/paths.js';
 import { checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { ignoreNoNode } from '#13-curator/retries/retry-loop.js';
@@ -10,7 +11,7 @@ import { CommandLineError, type Warn } from '#commands/shell/command-line.js';
 import { dataFromJson, dataToJson, type JsonData } from '#commands/shell/data-format.js';
 import { formatShellError } from '#commands/shell/error-format.js';
 import type { CommandContext, ShellCommand } from '#commands/shell/shell-command.js';
-import { childPath, getDataOrNull, walkSubtree } from '#commands/shell/subtree-walk.js';
+import { getDataOrNull, walkSubtree } from '#commands/shell/subtree-walk.js';
 
 /** An export of the server's root leaves out ZooKeeper's internal nodes. */
 const SYSTEM_PATH_PREFIX = '/zookeeper/';
@@ -199,5 +200,3 @@ const hasMaskedDigest = ({ id }: ACL): boolean => id.scheme === 'digest' && id.i
 /** A node's next sequence number is the number of children ever created under it, which an import does not preserve. */
 const mayReuseSequenceNumbers = ({ children }: ImportNode): boolean =>
   children.some(({ path }) => Number(/\d{10}$/.exec(path)?.[0]) >= children.length);
-
-const parentOf = (path: string): string => path.slice(0, path.lastIndexOf('/')) || '/';

@@ -2,12 +2,13 @@
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { formatPerms } from '#06-network-protocol/znode/acls.js';
+import { childPath } from '#06-network-protocol/znode/paths.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { formatAclEntry } from '#commands/shell/acl-parser.js';
 import { dataToJson, formatData, hexDump } from '#commands/shell/data-format.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
 import { formatStat, statToJson } from '#commands/shell/stat-printer.js';
-import { childPath, walkSubtree } from '#commands/shell/subtree-walk.js';
+import { walkSubtree } from '#commands/shell/subtree-walk.js';
 
 const SYNC_TIMEOUT_MS = 30_000;
 

@@ -4,12 +4,15 @@
  *
  * @apache ZKUtil
  */
+
 import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { childPath } from '#06-network-protocol/znode/paths.js';
+import { listSubtree } from '#10-client-cnxn/requests/recursive-operations.js';
 import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
 import type { CommandContext } from '#commands/shell/shell-command.js';
-import { childPath, walkSubtree } from '#commands/shell/subtree-walk.js';
+import { walkSubtree } from '#commands/shell/subtree-walk.js';
 
 /** The maximum number of requests in flight. */
 const BATCH_SIZE = 1000;
@@ -17,7 +20,7 @@ const BATCH_SIZE = 1000;
 export async function deleteSubtree(context: CommandContext, path: string): Promise<void> {
   const { client, chroot, progress } = context;
   if (path === '/' && chroot === '') throw new CommandLineError('cannot delete the root node');
-  const paths = await listSubtree(context, path);
+  const paths = await listReadableSubtree(context, path);
   const notEmptyErrors: unknown[] = [];
   const onError = (error: unknown): void => {
     if (hasErrorCode(error, ErrorCode.NotEmpty)) notEmptyErrors.push(error);
@@ -60,23 +63,18 @@ export async function setSubtreeAcl(
  * Lists breadth first, which needs far fewer round trips than `walkSubtree`.
  * @throws {OperationError} (as a rejection) NoAuth if any node is unreadable. As in Apache's shell, nothing is deleted then.
  */
-async function listSubtree({ client, signal, progress }: CommandContext, root: string): Promise<string[]> {
-  const paths = [root];
+async function listReadableSubtree({ client, signal, progress }: CommandContext, root: string): Promise<string[]> {
   const noAuthErrors: unknown[] = [];
-  const list = async (path: string): Promise<void> => {
-    try {
-      for (const name of (await client.getChildren(path)).children) paths.push(childPath(path, name));
-    } catch (error) {
-      if (hasErrorCode(error, ErrorCode.NoAuth)) noAuthErrors.push(error);
-      else if (path === root || !hasErrorCode(error, ErrorCode.NoNode)) throw error;
-    }
-  };
-  for (let listedCount = 0; listedCount < paths.length; ) {
+  const paths = await listSubtree(root, async (path) => {
     signal.throwIfAborted();
-    const batch = paths.slice(listedCount, listedCount + BATCH_SIZE);
-    listedCount += batch.length;
-    await Promise.all(batch.map(list));
-  }
+    try {
+      return (await client.getChildren(path)).children;
+    } catch (error) {
+      if (!hasErrorCode(error, ErrorCode.NoAuth)) throw error;
+      noAuthErrors.push(error);
+      return [];
+    }
+  });
   const lastError = noAuthErrors.pop();
   for (const error of noAuthErrors) progress.skip(error);
   if (lastError) throw lastError;

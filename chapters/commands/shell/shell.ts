@@ -5,6 +5,7 @@
  * @apache ZooKeeperMain
  */
 
+import { childPath } from '#06-network-protocol/znode/paths.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -16,7 +17,6 @@ import { Progress } from '#commands/shell/progress.js';
 import { quotaCommands } from '#commands/shell/quota-commands.js';
 import { readCommands } from '#commands/shell/read-commands.js';
 import { acceptsWords, parseCommand, type ShellCommand, type ShellFiles } from '#commands/shell/shell-command.js';
-import { childPath } from '#commands/shell/subtree-walk.js';
 import { tree } from '#commands/shell/tree-command.js';
 import { watchCommands } from '#commands/shell/watch-commands.js';
 import { writeCommands } from '#commands/shell/write-commands.js';

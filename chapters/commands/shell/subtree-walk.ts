@@ -1,7 +1,9 @@
 /** A pre-order traversal of a subtree that visits children in name order. */
+
 import type { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { childPath } from '#06-network-protocol/znode/paths.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
@@ -24,8 +26,6 @@ interface WalkOptions {
 
 /** The number of siblings whose children are listed concurrently. */
 const BATCH_SIZE = 500;
-
-export const childPath = (parent: string, name: string): string => (parent === '/' ? `/${name}` : `${parent}/${name}`);
 
 /**
  * Walks a subtree, skipping nodes that are deleted during the walk.
