@@ -30,7 +30,10 @@ export type Registrations = Map<Watcher, WatchRegistration>;
 /** So many closures on one watch suggest that the application sets a new one where it could reuse the last. */
 const SUSPICIOUS_COUNT = 500;
 
-/** Adds a registration, in place of the previous one of the same lineage or the same watcher. */
+/**
+ * Adds a registration, in place of the previous one of the same lineage or the same watcher.
+ * @param findLineage also removes closures that have run away; see runaway-closures.ts
+ */
 export function addRegistration(
   registrations: Registrations,
   registration: WatchRegistration,

@@ -5,7 +5,7 @@
  * @apache ZooKeeperMain
  */
 
-import { childPath } from '#06-network-protocol/znode/paths.js';
+import { childPath, parentOf } from '#06-network-protocol/znode/paths.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -292,7 +292,7 @@ export class Shell {
     if (line.trimStart() === word)
       return [COMMAND_NAMES.filter((name) => name.startsWith(word)).map((name) => `${name} `), word];
     if (!word.startsWith('/') || this.client === null) return [[], word];
-    const parent = word.slice(0, word.lastIndexOf('/')) || '/';
+    const parent = parentOf(word);
     const { children } = await this.client.getChildren(parent).catch(() => ({ children: [] }));
     const paths = children.sort().map((name) => childPath(parent, name));
     return [paths.filter((path) => path.startsWith(word)), word];
