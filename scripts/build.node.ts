@@ -19,6 +19,7 @@
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { decode, encode } from '@jridgewell/sourcemap-codec';
 import { build, type InputOptions, type OutputOptions } from 'rolldown';
 import ts from 'typescript';
 import { removeTree } from '#runtime/node/file-tree.node.js';
@@ -91,6 +92,16 @@ async function bundle(input: InputOptions, output: OutputOptions): Promise<void>
     },
   });
   checkNotice(files.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : [])));
+  for (const { fileName } of files) if (fileName.endsWith('.map')) keepOnlyLines(join(out, fileName));
+}
+
+/** Reduces a source map to the first position on each source line. The other columns would be a quarter of the package. */
+function keepOnlyLines(path: string): void {
+  const map = JSON.parse(readFileSync(path, 'utf8')) as { mappings: string };
+  const lines = decode(map.mappings).map((segments) =>
+    segments.filter(([, file, line], i) => file !== segments[i - 1]?.[1] || line !== segments[i - 1]?.[2]),
+  );
+  writeFileSync(path, JSON.stringify({ ...map, mappings: encode(lines) }));
 }
 
 /** @throws {Error} if the bundle contains a package that NOTICE does not list */
