@@ -151,7 +151,7 @@ function applyStep(tree: DataTree, header: TxnHeader, body: TxnBody): TxnResult 
     }
     case OpCode.closeSession: {
       const paths = (body.record?.paths2Delete as string[] | null | undefined) ?? null;
-      const deletedPaths = new Set([...(paths ?? []), ...tree.ephemerals(header.clientId)]);
+      const deletedPaths = [...(paths ?? []), ...tree.ephemerals(header.clientId)];
       tree.killSession(header.clientId, paths, zxid);
       for (const path of deletedPaths) tree.markChanged(parentPath(path));
       return okResult(body.type, '');

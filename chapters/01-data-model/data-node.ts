@@ -25,6 +25,9 @@ interface ChildList {
   count: number;
   /** The total length of the children's paths. */
   pathCharacters: number;
+  /** The nodes at any depth below the parent, and the total length of their data. */
+  descendantCount: number;
+  descendantDataBytes: number;
   /** See `encodedChildren`. */
   encoded: Buffer | null;
 }
@@ -71,6 +74,7 @@ export class DataNode implements StatPersisted {
 
   /** Null for a leaf, which most nodes are. */
   private childList: ChildList | null = null;
+  private parent: DataNode | null = null;
   private previousSibling: DataNode | null = null;
   private nextSibling: DataNode | null = null;
 
@@ -131,6 +135,7 @@ export class DataNode implements StatPersisted {
   }
 
   set data(data: Buffer | null) {
+    this.parent?.addToSubtree(0, (data?.length ?? 0) - this.dataLength);
     const dataBytes = slabBytesOf(data);
     if (data === null || dataBytes === NOT_IN_SLAB) {
       this.slab.release(this.recordBytes - STAT_BYTES);
@@ -276,6 +281,15 @@ export class DataNode implements StatPersisted {
     return this.childList === null ? 0 : this.childList.count;
   }
 
+  get descendantCount(): number {
+    return this.childList?.descendantCount ?? 0;
+  }
+
+  /** The total length of the data of this node and its descendants. */
+  get subtreeDataBytes(): number {
+    return this.dataLength + (this.childList?.descendantDataBytes ?? 0);
+  }
+
   /** The total length of the children's names. */
   get childNameCharacters(): number {
     const list = this.childList;
@@ -293,21 +307,24 @@ export class DataNode implements StatPersisted {
 
   /** @param child must not be in any child list */
   addChild(child: DataNode): void {
+    this.childList ??= newChildList(child);
     const list = this.childList;
-    if (list === null) {
-      this.childList = { first: child, last: child, count: 1, pathCharacters: child.path.length, encoded: null };
-      return;
+    if (list.count > 0) {
+      child.previousSibling = list.last;
+      list.last.nextSibling = child;
     }
-    child.previousSibling = list.last;
-    list.last.nextSibling = child;
     list.last = child;
     list.count++;
     list.pathCharacters += child.path.length;
     list.encoded = null;
+    child.parent = this;
+    this.addToSubtree(1 + child.descendantCount, child.subtreeDataBytes);
   }
 
   /** @param child must be a child of this node */
   removeChild(child: DataNode): void {
+    this.addToSubtree(-1 - child.descendantCount, -child.subtreeDataBytes);
+    child.parent = null;
     const list = this.childList as ChildList;
     const previous = child.previousSibling;
     const next = child.nextSibling;
@@ -321,6 +338,15 @@ export class DataNode implements StatPersisted {
     list.encoded = null;
     child.previousSibling = null;
     child.nextSibling = null;
+  }
+
+  /** Updates the totals of this node and its ancestors, so that no request has to walk a subtree to measure it. */
+  private addToSubtree(count: number, dataBytes: number): void {
+    for (let node: DataNode | null = this; node !== null; node = node.parent) {
+      const list = node.childList as ChildList;
+      list.descendantCount += count;
+      list.descendantDataBytes += dataBytes;
+    }
   }
 
   /** Faster than `getBigInt64`, which V8 does not inline on Node.js 20. */
@@ -346,6 +372,16 @@ export class DataNode implements StatPersisted {
     view.setInt32(this.recordOffset + offset + 4, timeMs | 0);
   }
 }
+
+const newChildList = (first: DataNode): ChildList => ({
+  first,
+  last: first,
+  count: 0,
+  pathCharacters: 0,
+  descendantCount: 0,
+  descendantDataBytes: 0,
+  encoded: null,
+});
 
 /** A record is longer than 32 bytes, so adjacent records map to different cache slots. */
 const cacheIndexOf = (recordOffset: number): number => (recordOffset >>> 5) & (CACHED_VIEWS - 1);

@@ -21,6 +21,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import { DataNode } from '#01-data-model/data-node.js';
+import { PathSet } from '#01-data-model/memory/path-set.js';
 import { NodeStore, type NodeStoreOptions } from '#01-data-model/node-store.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ACL, Stat, StatPersisted } from '#05-jute/records/data.js';
@@ -161,7 +162,7 @@ export class DataTree extends NodeStore {
    */
   killSession(owner: SessionId, paths: readonly string[] | null, zxid: Zxid): string[] {
     const owned = [...this.ephemerals(owner)];
-    const listed = new Set(paths ?? owned);
+    const listed = new PathSet(paths ?? owned);
     const unlisted = owned.filter((path) => !listed.has(path));
     for (const path of [...listed, ...unlisted]) this.deleteIfExists(path, zxid);
     return unlisted;

@@ -13,6 +13,7 @@ import { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import { DataNode, newStat } from '#01-data-model/data-node.js';
 import { TreeDigest } from '#01-data-model/digest/tree-digest.js';
+import { PathSet } from '#01-data-model/memory/path-set.js';
 import { NodeCompactor } from '#01-data-model/node-compactor.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import { Quotas } from '#01-data-model/quota/quota.js';
@@ -67,12 +68,14 @@ export class NodeStore {
 
   /** Whether TTL nodes are enabled. */
   readonly hasExtendedTypes: boolean;
+  /** The total length of all paths below the root. */
+  pathCharacters = 0;
 
   private readonly nodes = new PathMap<DataNode>();
   private readonly compactor = new NodeCompactor(this.nodes);
   private readonly ephemeralsBySession = new Map<SessionId, Set<string>>();
   /** The paths of container and TTL nodes, which the server deletes automatically. */
-  private readonly selfDeleting = new Set<string>();
+  private readonly selfDeleting = new PathSet();
   private dataSizeBytes = 0;
 
   /**
@@ -162,16 +165,7 @@ export class NodeStore {
   }
 
   countDescendants(path: string): number {
-    let count = 0;
-    const stack = [path];
-    for (let current = stack.pop(); current !== undefined; current = stack.pop()) {
-      const node = this.nodes.get(current);
-      if (!node) continue;
-      count += node.childCount;
-      const prefix = current === '/' ? '/' : `${current}/`;
-      for (const name of node.children) stack.push(prefix + name);
-    }
-    return count;
+    return this.nodes.get(path)?.descendantCount ?? 0;
   }
 
   /** Notifies the observers that the node at this path, if there is one, is about to change. */
@@ -285,6 +279,7 @@ export class NodeStore {
   private put(path: string, node: DataNode, parent: DataNode): void {
     invariant('node-inserted-once', node.path === '');
     node.path = path;
+    this.pathCharacters += path.length;
     parent.addChild(node);
     this.nodes.set(path, node);
     this.digest?.onNodeAdded(node);
@@ -298,7 +293,7 @@ export class NodeStore {
     if (kind !== 'ephemeral') return;
     const paths = this.ephemeralsBySession.get(owner);
     if (paths) paths.add(path);
-    else this.ephemeralsBySession.set(owner, new Set([path]));
+    else this.ephemeralsBySession.set(owner, new PathSet([path]));
   }
 
   private unindex(path: string, owner: SessionId): void {
@@ -310,6 +305,7 @@ export class NodeStore {
 
   private drop(path: string, node: DataNode): void {
     this.nodes.delete(path);
+    this.pathCharacters -= path.length;
     this.compactor.onNodeRemoved(node);
     this.digest?.onNodeRemoved(node);
     this.dataSizeBytes -= sizeBytesOf(node);

@@ -15,6 +15,7 @@
  * always consistent with each other.
  */
 import type { TreeListener } from '#01-data-model/data-tree.js';
+import { PathSet } from '#01-data-model/memory/path-set.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -162,6 +163,11 @@ export class WatchManager {
     return count;
   }
 
+  /** The paths on which a watcher has watches, for the server's memory budget. */
+  pathsOf(watcher: Watcher): ReadonlySet<string> | undefined {
+    return this.pathsByWatcher.get(watcher);
+  }
+
   /** Every watched path with its watchers, for diagnostics. */
   entries(): Iterable<[path: string, watchers: ReadonlyMap<Watcher, number>]> {
     return this.watchTable;
@@ -191,7 +197,7 @@ export class WatchManager {
     else this.watchTable.set(path, new Map([[watcher, modes]]));
     const paths = this.pathsByWatcher.get(watcher);
     if (paths) paths.add(path);
-    else this.pathsByWatcher.set(watcher, new Set([path]));
+    else this.pathsByWatcher.set(watcher, new PathSet([path]));
   }
 
   /** @lab 02.1 helper */

@@ -8,6 +8,7 @@
  *
  * @apache server.ReferenceCountedACLCache
  */
+import { LongKeyMap } from '#01-data-model/memory/long-key-map.js';
 import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ANYONE_ID_UNSAFE } from '#06-network-protocol/znode/acls.js';
@@ -23,7 +24,7 @@ interface Entry {
 }
 
 export class AclCache {
-  private readonly byKey = new Map<string, Entry>();
+  private readonly byKey = new LongKeyMap<Entry>();
   private readonly byId = new Map<number, Entry>();
   private lastId = 0;
   /** The most recently acquired entry, which is usually the next one too. */

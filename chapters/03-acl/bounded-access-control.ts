@@ -16,18 +16,15 @@ const MAX_SCANNED_IDENTITIES = 4;
 /** Keeps a narrowed list from being empty, which would permit everything. */
 const GRANTS_NOTHING: ACL = { perms: 0, id: ANYONE_ID_UNSAFE };
 
-/** Cached results of checking one client against one ACL. */
-interface Decisions {
-  readonly identities: Identities;
-  readonly byPerms: Map<number, boolean>;
-}
+/** The results of checking one client against one ACL, by the required permissions. */
+type Decisions = Map<number, boolean>;
 
 export class BoundedAccessControl extends AccessControl {
   /** Consulted only for `matchingIds`, which does not depend on the super user. */
   private readonly indexedProviders: ReadonlyMap<string, AuthProvider>;
   /** ACLs are immutable, and nodes with equal ACLs share one array. */
   private readonly indexes = new WeakMap<readonly ACL[], AclIndex>();
-  private readonly lastDecisions = new Map<readonly ACL[], Decisions>();
+  private readonly decisions = new Map<readonly ACL[], Map<Identities, Decisions>>();
 
   constructor(settings: AccessSettings) {
     super(settings);
@@ -39,7 +36,7 @@ export class BoundedAccessControl extends AccessControl {
     if (acl === null || (isCheapToScan(acl) && identities.length <= MAX_SCANNED_IDENTITIES)) {
       return super.permits(acl, requiredPerms, identities);
     }
-    const { byPerms } = this.decisionsFor(acl, identities);
+    const byPerms = this.decisionsFor(acl, identities);
     const isPermitted =
       byPerms.get(requiredPerms) ?? super.permits(this.narrow(acl, identities), requiredPerms, identities);
     byPerms.set(requiredPerms, isPermitted);
@@ -59,11 +56,10 @@ export class BoundedAccessControl extends AccessControl {
 
   /** Kept only until the current synchronous run ends: a custom scheme may answer differently later, as after a revocation. */
   private decisionsFor(acl: readonly ACL[], identities: Identities): Decisions {
-    const last = this.lastDecisions.get(acl);
-    if (last?.identities === identities) return last;
-    if (this.lastDecisions.size === 0) void Promise.resolve().then(() => this.lastDecisions.clear());
-    const decisions = { identities, byPerms: new Map<number, boolean>() };
-    this.lastDecisions.set(acl, decisions);
+    if (this.decisions.size === 0) void Promise.resolve().then(() => this.decisions.clear());
+    const byClient = this.decisions.get(acl) ?? new Map<Identities, Decisions>();
+    const decisions = byClient.get(identities) ?? new Map();
+    this.decisions.set(acl, byClient.set(identities, decisions));
     return decisions;
   }
 }

@@ -11,6 +11,7 @@
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { type AdHash, DIGEST_VERSION, nodeDigest } from '#01-data-model/digest/tree-digest.js';
+import { PathSet } from '#01-data-model/memory/path-set.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import type { TxnDigest } from '#05-jute/records/txn.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -166,7 +167,7 @@ export class OutstandingChanges {
    * @lab 12.5
    */
   ephemerals(owner: SessionId): string[] {
-    const paths = new Set(this.tree.ephemerals(owner));
+    const paths = new PathSet(this.tree.ephemerals(owner));
     for (let i = this.head; i < this.records.length; i++) {
       const record = this.records[i] as ChangeRecord;
       if (!record.exists) paths.delete(record.path);

@@ -23,6 +23,7 @@ import {
   updateCrc32ByInt,
   updateCrc32ByInts,
 } from '#01-data-model/digest/crc32.js';
+import { MAX_SLAB_DATA_BYTES } from '#01-data-model/memory/slab.js';
 import { writeJuteString } from '#04-serialization/binary-archive.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
@@ -182,22 +183,18 @@ function digestOf(node: DataNode): number {
   return finishCrc32(node.checksumStat(shortDataCrc ?? updatePathAndData(node.path, node.data)));
 }
 
-/** Caches the CRC of the path and data, because the most common change affects only a parent's stat. */
 function updatePathAndData(path: string, data: Uint8Array | null): number {
-  if (data === newer.data && path === newer.path) return newer.crc;
-  [newer, older] = [older, newer];
-  if (data === newer.data && path === newer.path) return newer.crc;
-  let crc = updatePath(CRC32_START, path);
-  if (data !== null) crc = updateCrc32(crc, data, 0, data.length);
-  newer.path = path;
-  newer.data = data;
-  newer.crc = crc;
+  if (data === null) return updatePath(CRC32_START, path);
+  const isLong = data.length > MAX_SLAB_DATA_BYTES;
+  const cached = isLong ? longDataCrcs.get(data) : undefined;
+  if (cached?.path === path) return cached.crc;
+  const crc = updateCrc32(updatePath(CRC32_START, path), data, 0, data.length);
+  if (isLong) longDataCrcs.set(data, { path, crc });
   return crc;
 }
 
-/** Two cache entries: one for a child that is created or deleted, and one for its parent. */
-let newer: { path: string | null; data: Uint8Array | null; crc: number } = { path: null, data: null, crc: 0 };
-let older: typeof newer = { path: null, data: null, crc: 0 };
+/** A short request that creates or deletes a child changes only the parent's stat, and must not cost a pass over its data. */
+const longDataCrcs = new WeakMap<Uint8Array, { readonly path: string; readonly crc: number }>();
 
 /** The root is hashed as the empty string, the part of "/x" before the slash. */
 function updatePath(crc: number, path: string): number {

@@ -1,15 +1,17 @@
+import { LongKeyMap } from '#01-data-model/memory/long-key-map.js';
+
 /**
  * A trie of paths that finds the longest stored prefix of a path in a single pass, at any depth.
  *
  * @apache PathTrie
  */
 export class PathTrie {
-  private readonly root: TrieNode = { isTerminal: false, children: new Map() };
+  private readonly root: TrieNode = { isTerminal: false, children: new LongKeyMap() };
 
   add(path: string): void {
     let node = this.root;
     for (const name of splitPath(path)) {
-      const child: TrieNode = node.children.get(name) ?? { isTerminal: false, children: new Map() };
+      const child: TrieNode = node.children.get(name) ?? { isTerminal: false, children: new LongKeyMap() };
       node.children.set(name, child);
       node = child;
     }
@@ -48,7 +50,7 @@ export class PathTrie {
 
 interface TrieNode {
   isTerminal: boolean;
-  readonly children: Map<string, TrieNode>;
+  readonly children: LongKeyMap<TrieNode>;
 }
 
 const splitPath = (path: string): string[] => path.slice(1).split('/');

@@ -11,6 +11,7 @@
  * @apache Quotas, StatsTrack, server.ZooKeeperServer#checkQuota
  */
 import { Buffer } from 'node:buffer';
+import type { DataNode } from '#01-data-model/data-node.js';
 import { PathTrie } from '#01-data-model/quota/path-trie.js';
 import { nodeName, parentPath } from '#01-data-model/znode/node-path.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
@@ -28,7 +29,7 @@ const STAT_NODE = 'zookeeper_stats';
 
 /** The tree operations that quotas depend on. */
 export interface QuotaNodes {
-  get(path: string): { readonly data: Buffer | null; readonly children: Iterable<string> } | undefined;
+  get(path: string): DataNode | undefined;
   /** Replaces a node's data without changing its version or triggering watches. */
   setQuotaUsage(path: string, data: Buffer): void;
 }
@@ -36,6 +37,8 @@ export interface QuotaNodes {
 export class Quotas {
   private readonly nodes: QuotaNodes;
   private readonly limited = new PathTrie();
+  /** Every step of a multi reads the limits, and a client can fill their node with a megabyte. */
+  private readonly parsed = new WeakMap<Buffer, StatsTrack>();
 
   constructor(nodes: QuotaNodes) {
     this.nodes = nodes;
@@ -118,22 +121,19 @@ export class Quotas {
   }
 
   private recount(prefix: string): void {
-    let count = 0;
-    let bytes = 0;
-    const stack = [prefix];
-    for (let nodePath = stack.pop(); nodePath !== undefined; nodePath = stack.pop()) {
-      const node = this.nodes.get(nodePath);
-      if (!node) continue;
-      count++;
-      bytes += node.data?.length ?? 0;
-      for (const name of node.children) stack.push(`${nodePath}/${name}`);
-    }
-    this.write(prefix, { ...UNLIMITED, count, bytes });
+    const node = this.nodes.get(prefix);
+    this.write(prefix, {
+      ...UNLIMITED,
+      count: node ? 1 + node.descendantCount : 0,
+      bytes: node?.subtreeDataBytes ?? 0,
+    });
   }
 
   private read(prefix: string, name: string): StatsTrack | null {
-    const node = this.nodes.get(`${QUOTA_PATH}${prefix}/${name}`);
-    return node ? parseQuota(node.data?.toString('utf8') ?? '') : null;
+    const data = this.nodes.get(`${QUOTA_PATH}${prefix}/${name}`)?.data;
+    if (!data) return data === null ? UNLIMITED : null;
+    if (!this.parsed.has(data)) this.parsed.set(data, parseQuota(data.toString('utf8')));
+    return this.parsed.get(data) as StatsTrack;
   }
 
   private write(prefix: string, usage: StatsTrack): void {

@@ -18,16 +18,26 @@ interface ParsedPath {
   path: string;
   hash: number;
   parentLength: number;
+  /** Before `finalizeHash`. */
+  parentState: number;
   parentHash: number;
   /** Computed lazily. */
   parent: string | null;
 }
 
-const last: ParsedPath = { path: '/', hash: ROOT_HASH, parentLength: 0, parentHash: ROOT_HASH, parent: '/' };
+const last: ParsedPath = {
+  path: '/',
+  hash: ROOT_HASH,
+  parentLength: 0,
+  parentState: 0,
+  parentHash: ROOT_HASH,
+  parent: '/',
+};
 
 /** @param path a valid path, or at least one that contains a `/` */
 export function parentPath(path: string): string {
-  if (path !== last.path) parsePath(path);
+  if (path === last.parent) parseParent(path);
+  else if (path !== last.path) parsePath(path);
   last.parent ??= last.parentLength === 0 ? '/' : internPrefix(path, last.parentLength, last.parentHash);
   return last.parent;
 }
@@ -49,19 +59,33 @@ export function pathHash(path: string): number {
 function parsePath(path: string): void {
   let hash = SEED;
   let parentLength = 0;
-  let parentHash = 0;
+  let parentState = 0;
   for (let i = 0; i < path.length; i++) {
     const unit = path.charCodeAt(i);
     if (unit === SLASH) {
       parentLength = i;
-      parentHash = hash;
+      parentState = hash;
     }
     hash = hashStep(hash, unit);
   }
+  remember(path, finalizeHash(hash), parentLength, parentState);
+}
+
+/** Parses the last path's parent by undoing the steps of its name, so that a walk up to the root takes linear time. */
+function parseParent(parent: string): void {
+  let state = last.parentState;
+  let length = parent.length;
+  do state = undoHashStep(state, parent.charCodeAt(--length));
+  while (length > 0 && parent.charCodeAt(length) !== SLASH);
+  remember(parent, last.parentHash, length, state);
+}
+
+function remember(path: string, hash: number, parentLength: number, parentState: number): void {
   last.path = path;
-  last.hash = finalizeHash(hash);
+  last.hash = hash;
   last.parentLength = parentLength;
-  last.parentHash = parentLength === 0 ? ROOT_HASH : finalizeHash(parentHash);
+  last.parentState = parentState;
+  last.parentHash = parentLength === 0 ? ROOT_HASH : finalizeHash(parentState);
   last.parent = null;
 }
 
@@ -74,6 +98,10 @@ function hashStep(hash: number, unit: number): number {
   return product ^ (product >>> 15);
 }
 
+/** The multiplier is the inverse of FNV's prime, modulo 2^32. */
+const undoHashStep = (hash: number, unit: number): number =>
+  Math.imul(hash ^ (hash >>> 15) ^ (hash >>> 30), 0x359c449b) ^ unit;
+
 /** Mixes the high bits into the low bits, which select the slot in a map. */
 function finalizeHash(hash: number): number {
   const half = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
@@ -85,12 +113,13 @@ function finalizeHash(hash: number): number {
  * a parent, and comparing or looking up an interned string is several times faster than doing so with a fresh slice.
  */
 function internPrefix(path: string, length: number, hash: number): string {
+  if (length > MAX_INTERNED_LENGTH) return path.slice(0, length);
   const slot = hash & (INTERN_TABLE_SIZE - 1);
   const candidate = internedPaths[slot] as string;
   if (candidate.length === length && hasPrefix(path, candidate)) return candidate;
   // The join forces a copy. A plain slice would be a view that keeps the whole path in memory.
   const prefix = [path.slice(0, 1), path.slice(1, length)].join('');
-  if (length <= MAX_INTERNED_LENGTH) internedPaths[slot] = prefix;
+  internedPaths[slot] = prefix;
   return prefix;
 }
 
@@ -103,5 +132,5 @@ function hasPrefix(path: string, prefix: string): boolean {
 /** Must be a power of two. */
 const INTERN_TABLE_SIZE = 1024;
 /** Clients choose the paths, so the memory that the intern table retains must be bounded. */
-const MAX_INTERNED_LENGTH = 1024;
+const MAX_INTERNED_LENGTH = 256;
 const internedPaths: string[] = Array.from({ length: INTERN_TABLE_SIZE }, () => '/');

@@ -22,6 +22,7 @@
 // @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { Buffer } from 'node:buffer';
 import { DataNode } from '#01-data-model/data-node.js';
+import { PathSet } from '#01-data-model/memory/path-set.js';
 import { NodeStore, type NodeStoreOptions } from '#01-data-model/node-store.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ACL, Stat, StatPersisted } from '#05-jute/records/data.js';

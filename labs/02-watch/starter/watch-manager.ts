@@ -16,6 +16,7 @@
  */
 // @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { TreeListener } from '#01-data-model/data-tree.js';
+import { PathSet } from '#01-data-model/memory/path-set.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -146,6 +147,11 @@ export class WatchManager {
     let count = 0;
     for (const paths of this.pathsByWatcher.values()) if (paths.size > 0) count++;
     return count;
+  }
+
+  /** The paths on which a watcher has watches, for the server's memory budget. */
+  pathsOf(watcher: Watcher): ReadonlySet<string> | undefined {
+    return this.pathsByWatcher.get(watcher);
   }
 
   /** Every watched path with its watchers, for diagnostics. */

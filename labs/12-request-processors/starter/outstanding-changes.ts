@@ -12,6 +12,7 @@
 // @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { type AdHash, DIGEST_VERSION, nodeDigest } from '#01-data-model/digest/tree-digest.js';
+import { PathSet } from '#01-data-model/memory/path-set.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import type { TxnDigest } from '#05-jute/records/txn.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
