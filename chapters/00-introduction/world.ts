@@ -17,6 +17,8 @@ export interface World {
   readonly disk: Disk;
   readonly random: Random;
   readonly log: Log;
+  /** The limit on the process's heap. A simulated machine has none. */
+  readonly heapBytes?: number;
 }
 
 // ---------------------------------------------------------------------------------------------- time
@@ -249,4 +251,6 @@ export interface Log {
   error(message: string, cause?: unknown): void;
   /** Records an event on a server with audit logging enabled. If absent, the event is logged with `info`. */
   audit?(event: AuditEvent): void;
+  /** The length of the entries that wait in memory for a slow reader. Absent if entries never wait. */
+  readonly unsentBytes?: number;
 }

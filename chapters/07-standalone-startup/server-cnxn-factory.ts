@@ -14,7 +14,8 @@ import type {
   World,
 } from '#00-introduction/world.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
-import { BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
+import { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
+import { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import { NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { OutputPool } from '#07-standalone-startup/connection/output-pool.js';
 import { type CnxnRegistry, type CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
@@ -54,9 +55,11 @@ export class ServerCnxnFactory implements CnxnRegistry {
   private readonly bySession = new ChurnMap<SessionId, ServerCnxn>();
   /** Each session's request order, which outlives its connections. */
   private readonly sessionQueues = new WeakMap<Session, ServerCnxn['order']>();
-  private pausedCnxns = new Set<ServerCnxn>();
+  /** The longest paused first. */
+  private readonly pausedCnxns = new Set<ServerCnxn>();
   readonly outputPool = new OutputPool();
-  readonly backlogLimit: BacklogLimit;
+  readonly memory: MemoryBudget;
+  readonly timeShare: TimeShare;
   private unflushed: ServerCnxn[] = [];
   private listener: Listener | null = null;
   private secureListener: Listener | null = null;
@@ -69,15 +72,17 @@ export class ServerCnxnFactory implements CnxnRegistry {
 
   /** @param networks defaults to the world's network for both ports */
   constructor(
-    { clock, network, log }: Pick<World, 'clock' | 'network' | 'log'>,
+    world: Pick<World, 'clock' | 'network' | 'log' | 'heapBytes'>,
     config: ServerConfig,
     networks?: ClientNetworks,
   ) {
+    const { clock, network, log } = world;
     this.clock = clock;
     this.networks = networks ?? { plain: network, secure: network };
     this.stats = new ServerStats(networks?.handshakes);
     this.log = log;
-    this.backlogLimit = new BacklogLimit(log);
+    this.memory = new MemoryBudget(world, () => this.connections);
+    this.timeShare = new TimeShare(clock);
     this.config = config;
   }
 
@@ -160,6 +165,7 @@ export class ServerCnxnFactory implements CnxnRegistry {
 
   private setServer(server: CnxnServer | null): void {
     this.server = server;
+    this.memory.server = null;
     if (this.networks.gate) this.networks.gate.isOpen = server !== null;
   }
 
@@ -231,15 +237,17 @@ export class ServerCnxnFactory implements CnxnRegistry {
   }
 
   onPaused(cnxn: ServerCnxn): void {
+    this.pausedCnxns.delete(cnxn);
     this.pausedCnxns.add(cnxn);
   }
 
   /** Resumes the paused connections that are ready. Called when the server completes a batch. */
   resumePaused(): void {
     if (this.pausedCnxns.size === 0) return;
-    const paused = this.pausedCnxns;
-    this.pausedCnxns = new Set();
-    for (const cnxn of paused) if (!cnxn.resumeIfReady()) this.pausedCnxns.add(cnxn);
+    for (const cnxn of [...this.pausedCnxns]) {
+      cnxn.resumeIfReady();
+      if (cnxn.isReading) this.pausedCnxns.delete(cnxn);
+    }
   }
 
   private accept(connection: Connection): void {

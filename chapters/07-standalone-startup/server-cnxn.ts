@@ -21,10 +21,11 @@ import { readConnectRequest, writeConnectResponse } from '#06-network-protocol/h
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
-import type { BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
 import { type ClientLimits, TooManyLargeRequestsError } from '#07-standalone-startup/back-pressure/client-limits.js';
 import { FlowControl } from '#07-standalone-startup/back-pressure/flow-control.js';
+import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
+import type { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { CnxnAuth } from '#07-standalone-startup/connection/cnxn-auth.js';
 import { CnxnOutput } from '#07-standalone-startup/connection/cnxn-output.js';
@@ -34,7 +35,7 @@ import type { FourLetterResponse, MonitoredConnection } from '#07-standalone-sta
 import type { OutputPool } from '#07-standalone-startup/connection/output-pool.js';
 import { connectResponse } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import type { Request, Requester } from '#12-request-processors/request.js';
+import { forwardedSizeBytes, type Request, type Requester } from '#12-request-processors/request.js';
 import { RequestOrder } from '#12-request-processors/request-order.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import { formatAddress } from '#runtime/network-error.js';
@@ -78,7 +79,8 @@ export interface CnxnServer {
 /** The `ServerCnxnFactory`, which holds what all connections share. */
 export interface CnxnRegistry {
   readonly outputPool: OutputPool;
-  readonly backlogLimit: BacklogLimit;
+  readonly memory: MemoryBudget;
+  readonly timeShare: TimeShare;
   /** Has the connection's `flush` called before the current event loop turn ends. */
   scheduleFlush(cnxn: ServerCnxn): void;
   /** Has the connection's `resumeIfReady` called after each batch, until it succeeds. */
@@ -106,6 +108,8 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   /** No more input is processed. */
   isClosing = false;
   isClosed = false;
+  /** Belongs to the `MemoryBudget`. */
+  chargedBytes = 0;
   /** Splits the input into length-prefixed frames. */
   readonly parser: RequestParser;
   /** Holds outgoing frames until the socket accepts them. */
@@ -133,8 +137,8 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.auth = new CnxnAuth(server, this);
     this.parser = new RequestParser(this, server.config.juteMaxBufferBytes);
     this.input = new BinaryInputArchive(NO_BYTES, 0, 0, server.maxElementBytes);
-    this.output = new CnxnOutput(this, connection, cnxns.outputPool, cnxns.backlogLimit);
-    this.flow = new FlowControl(this, connection, this.parser, server.limits);
+    this.output = new CnxnOutput(connection, cnxns.outputPool, cnxns.memory);
+    this.flow = new FlowControl(this, connection, this.parser, server.limits, cnxns.timeShare);
   }
 
   get remote(): Connection['remote'] {
@@ -151,6 +155,11 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   get outstanding(): number {
     return this.order.length + this.throttledCount;
+  }
+
+  /** A parser's buffer grows by doubling, and a character can take two bytes. */
+  get heldBytes(): number {
+    return 2 * forwardedSizeBytes(this.parser.bufferedBytes, this.auth.identities) + this.output.heldBytes;
   }
 
   get isReading(): boolean {
@@ -179,10 +188,11 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
       this.handleReadError(error);
     }
     this.server.flushReplies();
+    this.cnxns.memory.update(this);
   }
 
   private canReadFrame(): boolean {
-    return this.isReading && !this.isSuspended;
+    return this.isReading && !this.isSuspended && this.flow.keepsTurn();
   }
 
   private readFrame(): void {
@@ -197,6 +207,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     const { xid, type } = RequestHeader.read(this.input);
     const isAnswered = this.auth.intercept(xid, type, this.input);
     if (!isAnswered) this.server.submit(this, this.session, xid, type, this.input, end - start);
+    this.flow.chargeTime();
     // Reads that wait behind a write reserve room for their replies, and can use it up in the middle of a chunk.
     if (this.flow.isFullyReserved) this.pauseIfNeeded();
   }
@@ -209,7 +220,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     if (error instanceof FrameLengthError && this.session === null) {
       // An invalid first length may be the letters of a monitoring command, such as `ruok`.
       this.isClosing = true;
-      if (answerFourLetterWord(this.server, this.connection, this.parser, this.stats)) return;
+      if (answerFourLetterWord(this.server, this.cnxns, this, this.connection)) return;
     }
     const clientLabel = this.session ? `session 0x${hex(this.session.id)}` : 'a client without a session';
     this.server.world.log.warn(
@@ -222,13 +233,10 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     if (!this.isClosing && this.flow.tryPause()) this.cnxns.onPaused(this);
   }
 
-  /** @returns false if the connection is still paused */
-  resumeIfReady(): boolean {
-    if (!this.flow.isPaused || this.isClosing) return true;
-    if (!this.flow.tryResume()) return false;
+  resumeIfReady(): void {
+    if (!this.flow.isPaused || this.isClosing || !this.flow.tryResume()) return;
     // Process the frames that were buffered during the pause.
     if (this.parser.bufferedBytes > 0) this.data(NO_BYTES);
-    return true;
   }
 
   // ---------------------------------------------------------------------------------------- handshake
@@ -288,13 +296,16 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   onReplied(request: Request, lastZxid: Zxid): void {
-    if (request.reservation) this.flow.replyBudget.release(request.reservation);
     this.stats.onReplied(request, lastZxid);
+    if (!request.reservation) return;
+    this.flow.replyBudget.release(request.reservation);
+    // One commit can release the reads of many connections, and each of those can set many watches.
+    this.cnxns.memory.update(this);
   }
 
   /** Sends a watch event. */
   process(type: number, path: string, zxid: Zxid, acl: readonly ACL[] | null): void {
-    if (!this.server.access.permits(acl, Perms.read, this.auth.identities)) return;
+    if (this.isClosed || !this.server.access.permits(acl, Perms.read, this.auth.identities)) return;
     this.server.stats.watchEvents.record(type, path, zxid);
     const reply = this.beginReply(Xid.notification);
     WatcherEvent.write(reply, { type, state: KeeperState.SyncConnected, path });
@@ -313,6 +324,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     if (!this.output.needsFlush) return;
     this.stats.latencies.onRepliesFlushed(this.server.world.clock);
     this.output.flush(this.isClosing);
+    this.cnxns.memory.update(this);
   }
 
   /** Called when the socket has room for more output. */
@@ -321,6 +333,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     if (this.flow.isPaused && this.session && !this.isClosing) this.server.touch(this.session);
     this.output.sendQueued();
     this.flush();
+    this.cnxns.memory.update(this);
     this.resumeIfReady();
   }
 
@@ -337,9 +350,8 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   /** Closes the connection immediately and discards unsent replies. */
   close(): void {
-    this.isClosing = true;
-    this.output.discard();
     if (!this.isClosed) this.connection.destroy();
+    this.markClosed();
   }
 
   /** Called when the socket has closed, whichever side closed it. */
@@ -347,11 +359,16 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     // A load balancer's health check connects and then resets the connection.
     const isProbe = error !== null && this.session === null;
     if (!this.isClosing && !isProbe) this.server.stats.connectionsDropped++;
+    this.markClosed();
+    this.cnxns.remove(this);
+    this.server.onClosed(this);
+  }
+
+  private markClosed(): void {
     this.isClosed = true;
     this.isClosing = true;
     this.output.discard();
-    this.cnxns.remove(this);
-    this.server.onClosed(this);
+    this.cnxns.memory.update(this);
   }
 }
 

@@ -98,16 +98,16 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.maxElementBytes = maxElementBytes(config);
     this.access = new BoundedAccessControl(config);
     const { tree, watches, access, stats } = this;
-    const { clock, log } = world;
+    const { clock } = world;
     const inProcess = new RequestsInProcess();
     // The optional audit log records who changed each znode, including the ephemeral ones that end with a session.
-    const audit = config.auditEnabled ? new AuditLog(log, access) : undefined;
+    const audit = config.auditEnabled ? new AuditLog(world, access, () => cnxns.resumePaused()) : undefined;
     if (audit) database.onSessionClose = (id) => audit.logSessionClose(id, database.tree.ephemerals(id));
     this.state = { clock, tree, statCache: new StatCache(tree), watches, access, stats, inProcess, audit };
     const admit = (request: Request): void => this.submitRequestNow(request);
     const abandonSession = (session: Session): void => this.chain.abandonSession?.(session);
     this.throttler = new RequestThrottler({ clock, stats, inProcess, admit, abandonSession }, config);
-    this.limits = new ClientLimits(world, config, this.state, this.throttler, () => cnxns.resumePaused());
+    this.limits = new ClientLimits(world, config, this.state, this.throttler, cnxns);
     this.chain = dependencies.createChain(this);
     this.requests = new RequestFactory(serverId, this.state, this.chain, this.limits);
   }
@@ -141,6 +141,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.chain.start();
     this.startedMs = this.world.clock.monotonicMs();
     this.cnxns.setZooKeeperServer(this);
+    this.cnxns.memory.server = this;
   }
 
   /** Stops processing requests. Connections stay open until `cnxns` is closed or given another server. */

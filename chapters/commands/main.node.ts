@@ -10,6 +10,7 @@ import { purgeCommand } from '#commands/server/purge-command.node.js';
 import { serverCommand } from '#commands/server/server-command.node.js';
 import { cliCommand } from '#commands/shell/cli-command.node.js';
 import { isolateLookups } from '#runtime/dns/system-resolver.node.js';
+import { REAL_CLOCK } from '#runtime/node/real-clock.node.js';
 import { rejectSwallowedFlags, rejoinProperties } from '#runtime/node/typed-commands.node.js';
 
 /**
@@ -27,13 +28,13 @@ export async function main(args: readonly string[], version: string): Promise<vo
     .hook('preAction', (_, command) => checkScriptFlags(command))
     .exitOverride();
   const commands = [
-    serverCommand(process.exit),
+    serverCommand(exitAfterLog),
     ensembleCommand(process.exit),
     cliCommand(exitAfterFlush, FULL_VERSION),
     filesCommand(process.exit),
     purgeCommand(exitAfterFlush),
   ];
-  const hidden = memberCommand(process.exit);
+  const hidden = memberCommand(exitAfterLog);
   for (const command of [...commands, hidden]) {
     program.addCommand(command.copyInheritedSettings(program), { hidden: command === hidden });
     for (const subcommand of command.commands) subcommand.copyInheritedSettings(program);
@@ -53,6 +54,14 @@ function checkScriptFlags(command: Command): void {
   const name = command.name();
   const shellFlags = name === 'cli' ? ['-server', '-timeout', '-client-configuration', '--json'] : [];
   rejectSwallowedFlags(command, name === 'server' ? 'start' : name, [...shellFlags, ...propertyFlags()]);
+}
+
+const MAX_LOG_FLUSH_MS = 5000;
+
+/** A server's last audit records must reach the log, but a reader that hangs must not keep the process alive. */
+function exitAfterLog(code: number): void {
+  REAL_CLOCK.schedule(MAX_LOG_FLUSH_MS, () => process.exit(code));
+  exitAfterFlush(code);
 }
 
 /** Writes to a pipe are asynchronous once it is full, so exiting at once would truncate a long output. */

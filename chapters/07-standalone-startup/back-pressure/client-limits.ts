@@ -6,9 +6,11 @@
 import type { World } from '#00-introduction/world.js';
 import type { ConnectRequest } from '#05-jute/records/proto.js';
 import { NO_SESSION } from '#06-network-protocol/ids.js';
+import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { RequestBudget } from '#07-standalone-startup/back-pressure/request-budget.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { ConnectionThrottle } from '#09-session-creation/connection-throttle.js';
+import type { AuditBacklog } from '#12-request-processors/audit/audit-backlog.js';
 import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import type { RequestChain } from '#12-request-processors/request-chain.js';
 import type { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
@@ -18,6 +20,8 @@ import type { RequestThrottler } from '#12-request-processors/throttling/request
 export class ClientLimits {
   readonly connectionThrottle: ConnectionThrottle;
   readonly requestBudget: RequestBudget;
+  readonly auditBacklog: AuditBacklog | undefined;
+  private readonly memory: MemoryBudget;
   private readonly config: ServerConfig;
   /** Read twice per request, and a lookup in the large `config` is slow. */
   private readonly largeRequestThresholdBytes: number;
@@ -25,13 +29,12 @@ export class ClientLimits {
   private readonly inProcess: RequestsInProcess;
   private readonly throttler: Pick<RequestThrottler, 'queueLength'>;
 
-  /** @param onRoom called when paused connections may be able to resume, although no batch has completed */
   constructor(
     world: World,
     config: ServerConfig,
-    { stats, inProcess }: ReplicaState,
+    { stats, inProcess, audit }: ReplicaState,
     throttler: Pick<RequestThrottler, 'queueLength'>,
-    onRoom: () => void,
+    cnxns: { readonly memory: MemoryBudget; resumePaused(): void },
   ) {
     this.config = config;
     this.largeRequestThresholdBytes = config.largeRequestThresholdBytes;
@@ -39,11 +42,14 @@ export class ClientLimits {
     this.inProcess = inProcess;
     this.throttler = throttler;
     this.connectionThrottle = new ConnectionThrottle(world, config);
-    this.requestBudget = new RequestBudget(world.clock, inProcess, onRoom);
+    this.requestBudget = new RequestBudget(world.clock, inProcess, () => cnxns.resumePaused());
+    this.auditBacklog = audit?.backlog;
+    this.memory = cnxns.memory;
   }
 
   /** Charges a handshake to the connection throttle. @returns false if it is rejected */
   admitHandshake({ sessionId }: ConnectRequest, { localSessions }: Pick<RequestChain, 'localSessions'>): boolean {
+    if (sessionId === NO_SESSION && !this.memory.admitsSession()) return false;
     if (!this.connectionThrottle.checkLimit(sessionId === NO_SESSION, localSessions !== undefined)) {
       this.stats.connectionsThrottled++;
       return false;

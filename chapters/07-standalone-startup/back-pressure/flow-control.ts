@@ -1,6 +1,6 @@
 /**
  * Decides when the server stops reading from one connection. Apache's server counts outstanding requests; only Zoowalk
- * also counts the bytes of requests and replies.
+ * also counts the bytes of requests and replies, and the time that a connection takes.
  *
  * Invariant: no request is read while the unsent replies, plus the estimated replies to waiting reads, exceed
  * `PAUSE_ABOVE_BYTES`.
@@ -12,6 +12,7 @@ import type { ClientLimits } from '#07-standalone-startup/back-pressure/client-l
 import { ReplyBudget } from '#07-standalone-startup/back-pressure/reply-budget.js';
 import type { RequestSender } from '#07-standalone-startup/back-pressure/request-budget.js';
 import type { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
+import type { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import { type CnxnOutput, PAUSE_ABOVE_BYTES } from '#07-standalone-startup/connection/cnxn-output.js';
 
 /** How much input is buffered for a slow reader before its socket is paused. */
@@ -20,7 +21,9 @@ const MAX_BUFFERED_BYTES = 0x1_0000;
 interface ControlledCnxn extends RequestSender {
   /** Its next frame must wait for the handshake or for authentication. */
   readonly isSuspended: boolean;
+  readonly receivedMs: number;
   readonly output: Pick<CnxnOutput, 'unsentBytes'>;
+  resumeIfReady(): void;
 }
 
 export class FlowControl {
@@ -30,17 +33,45 @@ export class FlowControl {
   private readonly connection: Connection;
   private readonly parser: RequestParser;
   private readonly limits: ClientLimits | null;
+  private readonly timeShare: TimeShare;
+  private isWaitingForTurn = false;
+  private chargedUntilMs = 0;
 
-  constructor(cnxn: ControlledCnxn, connection: Connection, parser: RequestParser, limits: ClientLimits | null) {
+  constructor(
+    cnxn: ControlledCnxn,
+    connection: Connection,
+    parser: RequestParser,
+    limits: ClientLimits | null,
+    timeShare: TimeShare,
+  ) {
     this.cnxn = cnxn;
     this.connection = connection;
     this.parser = parser;
     this.limits = limits;
+    this.timeShare = timeShare;
   }
 
   /** Whether waiting reads have reserved the remaining room for replies. */
   get isFullyReserved(): boolean {
     return this.replyBudget.reservedBytes > 0 && this.isFull;
+  }
+
+  /** Call after each request. */
+  chargeTime(): void {
+    this.chargedUntilMs = this.timeShare.chargeSince(Math.max(this.chargedUntilMs, this.cnxn.receivedMs));
+  }
+
+  /** Whether the connection may read another frame now. If not, it resumes in a later turn. */
+  keepsTurn(): boolean {
+    const takenMs = this.chargedUntilMs - this.cnxn.receivedMs;
+    const { unreadBytes } = this.parser;
+    if (unreadBytes === 0 || this.timeShare.admits(takenMs, unreadBytes)) return true;
+    this.isWaitingForTurn = true;
+    this.timeShare.wait(() => {
+      this.isWaitingForTurn = false;
+      this.cnxn.resumeIfReady();
+    });
+    return false;
   }
 
   /** @returns true if this call started a pause */
@@ -63,6 +94,7 @@ export class FlowControl {
 
   private mustPause(): boolean {
     if (this.cnxn.isSuspended || this.isFull || this.parser.isWaitingForRoom) return true;
+    if (this.isWaitingForTurn || this.limits?.auditBacklog?.holdsBack(this.cnxn)) return true;
     return this.cnxn.outstanding > 0 && this.limits?.isOverloaded === true;
   }
 

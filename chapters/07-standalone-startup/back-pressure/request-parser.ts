@@ -34,6 +34,11 @@ export class RequestParser {
     return this.parser.bufferedBytes;
   }
 
+  /** Between `push` and `saveRemainder`: the input that `next` has not passed yet. */
+  get unreadBytes(): number {
+    return this.limit - this.position;
+  }
+
   get isWaitingForRoom(): boolean {
     return this.refusedBytes !== null && !this.budget?.admits(this.sender, this.refusedBytes);
   }
@@ -47,7 +52,7 @@ export class RequestParser {
   /** @throws {FrameLengthError} */
   next(): boolean {
     const { parser, budget, sender } = this;
-    const hasPrefix = this.limit - this.position >= LENGTH_BYTES;
+    const hasPrefix = this.unreadBytes >= LENGTH_BYTES;
     const frameBytes = hasPrefix ? parser.buffer.readInt32BE(this.position) : 0;
     this.refusedBytes = hasPrefix && budget !== null && !budget.admits(sender, frameBytes) ? frameBytes : null;
     if (this.refusedBytes !== null) return false;
@@ -67,7 +72,7 @@ export class RequestParser {
 
   saveRemainder(): void {
     const { buffer } = this.parser;
-    const isMostlyRead = this.position > 0 && 4 * (this.limit - this.position) < buffer.length;
+    const isMostlyRead = this.position > 0 && 4 * this.unreadBytes < buffer.length;
     if (isMostlyRead && buffer.length > MAX_OVERSIZED_BUFFER_BYTES) {
       this.parser = new FrameParser(this.maxFrameBytes);
       this.parser.push(buffer.subarray(this.position, this.limit));

@@ -19,7 +19,11 @@ test.each([1, 2, 3, 4, 5])(
         return false;
       },
     };
-    const queue = new SendQueue(socket);
+    let retainedBytes = 0;
+    const queue = new SendQueue(socket, {
+      retain: (chunk) => (retainedBytes += chunk.length),
+      release: (chunk) => (retainedBytes -= chunk.length),
+    });
     const archive = new ReplyArchive();
     for (let flush = 0; flush < 20; flush++) {
       for (let reply = random.integer(8); reply > 0; reply--) {
@@ -40,5 +44,6 @@ test.each([1, 2, 3, 4, 5])(
       queue.send();
     }
     expect(Buffer.concat(written).equals(expected.bytes())).toBe(true);
+    expect(retainedBytes).toBe(0);
   },
 );

@@ -6,6 +6,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
+import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { Fifo } from '#runtime/fifo.js';
 
 /** The maximum size of one write, and how much the socket may buffer before the queue waits for it to drain. */
@@ -15,17 +16,24 @@ export class SendQueue {
   /** Bytes not yet written to the socket. */
   lengthBytes = 0;
   private readonly connection: Pick<Connection, 'write' | 'unsentBytes'>;
-  private chunks = new Fifo<Uint8Array>();
+  private readonly memory: Pick<MemoryBudget, 'retain' | 'release'>;
+  private readonly chunks = new Fifo<Uint8Array>();
   /** How much of the first chunk has been written. */
   private headOffsetBytes = 0;
 
-  constructor(connection: Pick<Connection, 'write' | 'unsentBytes'>) {
+  constructor(connection: Pick<Connection, 'write' | 'unsentBytes'>, memory: SendQueue['memory']) {
     this.connection = connection;
+    this.memory = memory;
+  }
+
+  get chunkCount(): number {
+    return this.chunks.length;
   }
 
   /** @param chunk must not change afterward */
   push(chunk: Uint8Array): void {
     this.chunks.push(chunk);
+    this.memory.retain(chunk);
     this.lengthBytes += chunk.length;
   }
 
@@ -35,9 +43,7 @@ export class SendQueue {
   }
 
   clear(): void {
-    this.chunks = new Fifo();
-    this.headOffsetBytes = 0;
-    this.lengthBytes = 0;
+    while (this.chunks.length > 0) this.dequeue(Number.POSITIVE_INFINITY);
   }
 
   /** Coalesces small chunks, since a system call for each would cost more than the copy. */
@@ -61,6 +67,7 @@ export class SendQueue {
     this.headOffsetBytes += part.length;
     if (this.headOffsetBytes === chunk.length) {
       this.chunks.shift();
+      this.memory.release(chunk);
       this.headOffsetBytes = 0;
     }
     return part;

@@ -4,7 +4,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
-import type { BackloggedConnection, BacklogLimit } from '#07-standalone-startup/back-pressure/backlog-limit.js';
+import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
 import type { OutputPool } from '#07-standalone-startup/connection/output-pool.js';
 import type { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
@@ -13,15 +13,16 @@ import type { ReplyArchive } from '#12-request-processors/replies/reply-archive.
 export const PAUSE_ABOVE_BYTES = 0x10_0000;
 const FLUSH_ABOVE_BYTES = 0x4_0000;
 const LENGTH_BYTES = 4;
+/** A view, and its entries in the queue and the budget. */
+const CHUNK_OVERHEAD_BYTES = 160;
 
 export class CnxnOutput {
   /** The archive's `position` and `lengthBytes` at the start of the current frame. */
   frameStart = 0;
   private lengthBeforeFrameBytes = 0;
-  private readonly owner: BackloggedConnection;
   private readonly connection: Connection;
   private readonly pool: OutputPool;
-  private readonly backlogLimit: BacklogLimit;
+  private readonly memory: MemoryBudget;
   /** Output written since the last flush, or null if there is none. */
   private buffered: ReplyArchive | null = null;
   /** Most connections never need one. */
@@ -29,12 +30,10 @@ export class CnxnOutput {
   private endsWhenSent = false;
   private isDiscarding = false;
 
-  /** @param owner closed if its backlog grows too large */
-  constructor(owner: BackloggedConnection, connection: Connection, pool: OutputPool, backlogLimit: BacklogLimit) {
-    this.owner = owner;
+  constructor(connection: Connection, pool: OutputPool, memory: MemoryBudget) {
     this.connection = connection;
     this.pool = pool;
-    this.backlogLimit = backlogLimit;
+    this.memory = memory;
   }
 
   /** The archive that holds the current frame. */
@@ -55,6 +54,12 @@ export class CnxnOutput {
   /** Flushed output that is waiting for the client to read it. */
   get unsentBytes(): number {
     return this.connection.unsentBytes + (this.queue?.lengthBytes ?? 0);
+  }
+
+  /** The memory that the output takes, except for the contents of queued chunks, which the budget counts itself. */
+  get heldBytes(): number {
+    const archiveBytes = this.buffered === null ? 0 : this.buffered.capacityBytes + this.buffered.referencedBytes;
+    return this.connection.unsentBytes + archiveBytes + CHUNK_OVERHEAD_BYTES * (this.queue?.chunkCount ?? 0);
   }
 
   beginFrame(): ReplyArchive {
@@ -87,19 +92,15 @@ export class CnxnOutput {
     if (isBlocked && !this.needsFlushNow && !isClosing) return;
     this.buffered = null;
     if (this.isDiscarding) this.pool.release(archive);
-    else if (isBlocked || archive.lengthBytes > archive.position) this.enqueue(archive);
+    else if (isBlocked || archive.referencedBytes > 0) this.enqueue(archive);
     // If the write does not complete at once, the socket still refers to the buffer, so it cannot be reused.
     else if (this.connection.write(archive.bytes())) this.pool.release(archive);
   }
 
   /** Writes as much of the queue as the socket accepts. */
   sendQueued(): void {
-    if (this.queue !== null) {
-      this.queue.send();
-      this.backlogLimit.shrink(this.owner, this.queue.lengthBytes);
-      if (this.queue.lengthBytes > 0) return;
-    }
-    if (!this.endsWhenSent) return;
+    this.queue?.send();
+    if (!this.endsWhenSent || this.queue?.lengthBytes) return;
     this.endsWhenSent = false;
     this.connection.end();
   }
@@ -114,16 +115,13 @@ export class CnxnOutput {
   discard(): void {
     this.isDiscarding = true;
     this.queue?.clear();
-    this.backlogLimit.shrink(this.owner, 0);
   }
 
   private enqueue(archive: ReplyArchive): void {
-    const excessBytes = this.unsentBytes > PAUSE_ABOVE_BYTES ? archive.position : 0;
-    this.queue ??= new SendQueue(this.connection);
+    this.queue ??= new SendQueue(this.connection, this.memory);
     // Copy to a buffer of the exact size, so that the archive can return to the pool.
     for (const chunk of archive.chunks(Buffer.from(archive.bytes()))) this.queue.push(chunk);
     this.pool.release(archive);
-    if (excessBytes > 0) this.backlogLimit.add(this.owner, excessBytes);
     this.sendQueued();
   }
 }

@@ -1,14 +1,18 @@
 /** Answers a connection that starts with a four-letter word in place of a frame length. */
 import { Buffer } from 'node:buffer';
 import type { Connection, World } from '#00-introduction/world.js';
+import type { MemoryBudget, MemoryHolder } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import type { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
+import type { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import type { CnxnStats } from '#07-standalone-startup/connection/cnxn-stats.js';
 import type { FourLetterResponse } from '#07-standalone-startup/connection/four-letter-words.js';
 
 const WORD_BYTES = 4;
+/** These list every connection, session or watch, so they wait for their turn. */
+const SLOW_WORDS = ['cons', 'dump', 'stat', 'wchc', 'wchp'];
 
 interface CommandServer {
-  readonly world: Pick<World, 'log'>;
+  readonly world: Pick<World, 'clock' | 'log'>;
   executeFourLetterWord(word: string, argument?: Buffer): FourLetterResponse | null;
 }
 
@@ -20,36 +24,47 @@ interface CommandServer {
  */
 export function answerFourLetterWord(
   server: CommandServer,
+  { memory, timeShare }: { readonly memory: MemoryBudget; readonly timeShare: TimeShare },
+  cnxn: MemoryHolder & { readonly parser: RequestParser; readonly stats: CnxnStats },
   connection: Connection,
-  { frame, bufferedBytes }: RequestParser,
-  stats: CnxnStats,
 ): boolean {
-  stats.countReceived(WORD_BYTES);
+  const { frame, bufferedBytes } = cnxn.parser;
+  cnxn.stats.countReceived(WORD_BYTES);
   const word = frame.buffer.toString('latin1', 0, WORD_BYTES);
-  // If the parser has joined several chunks, only the start of its buffer is filled.
-  const argument = frame.buffer.subarray(WORD_BYTES, bufferedBytes || frame.buffer.length);
-  const response = tryExecute(server, word, argument);
-  if (response === null) return false;
   const send = (text: string): void => {
     connection.write(Buffer.from(text, 'utf8'));
-    stats.countSent();
+    cnxn.stats.countSent();
     connection.end();
+    memory.update(cnxn);
   };
-  if (typeof response === 'string') {
-    send(response);
-  } else {
-    // `echo conf | nc` half-closes the connection before the response is ready.
+  const answer = (argument?: Buffer): boolean => {
+    const startMs = server.world.clock.monotonicMs();
+    const response = tryExecute(server, word, argument);
+    if (typeof response === 'string') send(response);
+    else if (response !== null) {
+      // `echo conf | nc` half-closes the connection before the response is ready.
+      connection.allowHalfOpen?.();
+      response.then(send).catch((error) => {
+        server.world.log.warn(`four-letter word ${word} failed`, error);
+        connection.destroy();
+      });
+    }
+    timeShare.chargeSince(startMs);
+    return response !== null;
+  };
+  if (timeShare.isUsedUp && SLOW_WORDS.includes(word)) {
     connection.allowHalfOpen?.();
-    response.then(send).catch((error) => {
-      server.world.log.warn(`four-letter word ${word} failed`, error);
-      connection.destroy();
+    timeShare.wait(() => {
+      if (cnxn.isClosed || !answer()) cnxn.close();
     });
+    return true;
   }
-  return true;
+  // If the parser has joined several chunks, only the start of its buffer is filled.
+  return answer(frame.buffer.subarray(WORD_BYTES, bufferedBytes || frame.buffer.length));
 }
 
 /** A failing monitoring command must not bring down the server. */
-function tryExecute(server: CommandServer, word: string, argument: Buffer): FourLetterResponse | null {
+function tryExecute(server: CommandServer, word: string, argument?: Buffer): FourLetterResponse | null {
   try {
     return server.executeFourLetterWord(word, argument);
   } catch (error) {

@@ -5,7 +5,7 @@
  * @apache audit.AuditHelper, audit.ZKAuditProvider
  */
 
-import type { Log } from '#00-introduction/world.js';
+import type { Log, World } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -16,11 +16,13 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { formatPerms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
+import { AuditBacklog } from '#12-request-processors/audit/audit-backlog.js';
 import { type AuditEvent, formatAuditEvent } from '#runtime/audit-event.js';
 
 /**
  * Clients choose their user names, which are logged for every operation. Each name is truncated separately, so that
- * none can hide another.
+ * none can hide another. If they add up to more than twice this length, they share it after the connection's first
+ * record, or else the records of one multi could take a gigabyte.
  */
 const MAX_NAME_CHARACTERS = 256;
 
@@ -49,6 +51,7 @@ const NODE_TYPES: ReadonlyMap<unknown, string> = new Map(
 
 /** The parts of a request that the audit log uses. */
 interface Request {
+  readonly requester: object | null;
   readonly session: Session;
   readonly identities: Identities;
   readonly operation: { readonly opcode: number };
@@ -63,16 +66,25 @@ interface AuditedFields {
 }
 
 export class AuditLog {
+  readonly backlog: AuditBacklog;
   private readonly log: Log;
   private readonly access: AccessControl;
+  /** The `user` field of later records. A connection that authenticates again has new `Identities`. */
+  private readonly shortUsers = new WeakMap<Identities, string>();
 
-  constructor(log: Log, access: AccessControl) {
-    this.log = log;
+  /** @param onRoom called when connections that wait for the log's reader may be able to resume */
+  constructor(world: Pick<World, 'clock' | 'log'>, access: AccessControl, onRoom: () => void) {
+    this.backlog = new AuditBacklog(world, onRoom);
+    this.log = world.log;
     this.access = access;
   }
 
   /** Logs a client's write, whether it succeeded or failed. */
   logRequest(request: Request, result: TxnResult): void {
+    this.backlog.charge(request.requester ?? this, request.session.id, () => this.logSteps(request, result));
+  }
+
+  private logSteps(request: Request, result: TxnResult): void {
     const { opcode } = request.operation;
     if (opcode !== OpCode.multi) this.logOperation(request, opcode, request.record, result);
     else if (result.error !== ErrorCode.OK)
@@ -114,11 +126,19 @@ export class AuditLog {
   }
 
   private logClientEvent({ session, identities }: Request, details: Omit<AuditEvent, 'session' | 'user' | 'ip'>): void {
-    const users = identities
-      .map((identity) => this.access.userName(identity).slice(0, MAX_NAME_CHARACTERS))
-      .filter((name) => name.trim() !== '');
     const ip = identities.find(({ scheme }) => scheme === 'ip')?.id ?? undefined;
-    this.write({ session: `0x${hex(session.id)}`, user: users.join(','), ip, ...details });
+    this.write({ session: `0x${hex(session.id)}`, user: this.formatUsers(identities), ip, ...details });
+  }
+
+  private formatUsers(identities: Identities): string {
+    const short = this.shortUsers.get(identities);
+    if (short !== undefined) return short;
+    const names = identities.map((identity) => this.access.userName(identity)).filter((name) => name.trim() !== '');
+    const truncated = (length: number): string => names.map((name) => name.slice(0, length)).join(',');
+    const full = truncated(MAX_NAME_CHARACTERS);
+    const maxLength = 2 * MAX_NAME_CHARACTERS;
+    this.shortUsers.set(identities, full.length <= maxLength ? full : truncated(MAX_NAME_CHARACTERS / names.length));
+    return full;
   }
 
   /**

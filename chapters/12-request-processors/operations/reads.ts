@@ -31,7 +31,7 @@ import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ClientContext, ReadOperation } from '#12-request-processors/operations/operation.js';
 import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
-import { MAX_COPIED_BYTES, ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
+import { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 import { childListBytes } from '#12-request-processors/replies/reply-size.js';
 
 /** Sets the watch even if the node does not exist, so that it fires when the node is created. */
@@ -123,8 +123,9 @@ export const getEphemerals: ReadOperation<GetEphemeralsRequest> = {
   opcode: OpCode.getEphemerals,
   decode: GetEphemeralsRequest.read,
   writeReply({ tree }, request, reply, { session }) {
-    const prefix = request.prefixPath?.trim() === '/' ? '' : (request.prefixPath ?? '');
-    const matchesPrefix = (path: string): boolean => prefix.trim() === '' || path.startsWith(prefix);
+    const prefix = request.prefixPath ?? '';
+    const matchesAll = ['', '/'].includes(prefix.trim());
+    const matchesPrefix = (path: string): boolean => matchesAll || path.startsWith(prefix);
     GetEphemeralsResponse.write(reply, { ephemerals: [...tree.ephemerals(session.id)].filter(matchesPrefix) });
   },
 };
@@ -190,7 +191,7 @@ export const ping: ReadOperation<null> = {
 
 /** A long list is encoded once, and all replies share it until the node's children change. */
 function writeChildren(reply: BinaryOutputArchive, node: DataNode): void {
-  if (childListBytes(node) > MAX_COPIED_BYTES && reply instanceof ReplyArchive) {
+  if (reply instanceof ReplyArchive && childListBytes(node) > reply.maxCopiedBytes) {
     reply.writeImmutable(node.encodedChildren(encodeChildren));
   } else GetChildrenResponse.write(reply, { children: node.children });
 }

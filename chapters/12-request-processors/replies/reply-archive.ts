@@ -8,7 +8,7 @@ import type { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 
 /** Up to this length, copying a buffer is cheaper than tracking a reference to it. */
-export const MAX_COPIED_BYTES = 0x1000;
+const MAX_COPIED_BYTES = 0x1000;
 /** Beyond this length, as in a multiRead of thousands of nodes, the lower copy threshold applies. */
 const LONG_ARCHIVE_BYTES = 0x4_0000;
 const MAX_COPIED_TO_LONG_ARCHIVE_BYTES = 0x100;
@@ -21,11 +21,15 @@ interface Reference {
 
 /** `position` and `bytes()` cover only the copied bytes. `lengthBytes` and `chunks()` cover everything. */
 export class ReplyArchive extends BinaryOutputArchive {
+  referencedBytes = 0;
   private references: Reference[] = [];
-  private referencedBytes = 0;
 
   get lengthBytes(): number {
     return this.position + this.referencedBytes;
+  }
+
+  get maxCopiedBytes(): number {
+    return this.position > LONG_ARCHIVE_BYTES ? MAX_COPIED_TO_LONG_ARCHIVE_BYTES : MAX_COPIED_BYTES;
   }
 
   override writeBuffer(value: Uint8Array | null): void {
@@ -39,8 +43,7 @@ export class ReplyArchive extends BinaryOutputArchive {
 
   /** Like `writeRaw`, for bytes that never change. */
   writeImmutable(bytes: Uint8Array): void {
-    const maxCopiedBytes = this.position > LONG_ARCHIVE_BYTES ? MAX_COPIED_TO_LONG_ARCHIVE_BYTES : MAX_COPIED_BYTES;
-    if (bytes.length <= maxCopiedBytes) {
+    if (bytes.length <= this.maxCopiedBytes) {
       this.writeRaw(bytes);
       return;
     }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { MemoryAlarm } from '#26-monitoring/memory/memory-alarm.js';
-import { oldGenerationBytes } from '#26-monitoring/memory/memory-limits.node.js';
+import { oldGenerationBytes } from '#runtime/node/heap-limit.node.js';
 
 const MIB = 0x10_0000;
 

@@ -10,16 +10,22 @@
  *     {"time":"2026-01-31T12:00:00.000Z","level":"warn","message":"cannot read …","cause":"DiskError: cannot open …"}
  *
  * Control characters are escaped, so text from a peer cannot inject log lines or terminal escape sequences.
+ *
+ * Node.js queues what a pipe cannot take at once. If that queue grows too long, entries are dropped, and one entry counts them.
  */
 import { userInfo } from 'node:os';
 import { types } from 'node:util';
 import { DiskError, type Log, NetworkError } from '#00-introduction/world.js';
 import { type AuditEvent, formatAuditEvent } from '#runtime/audit-event.js';
+import { heapLimitBytes } from '#runtime/node/heap-limit.node.js';
 import { printable, printableJson } from '#runtime/printable.js';
 
 export type LogLevel = 'info' | 'warn' | 'error';
 
 const LEVELS: readonly LogLevel[] = ['info', 'warn', 'error'];
+
+/** The fraction of the heap that entries may take while they wait for a slow reader. */
+const MAX_UNSENT = 1 / 8;
 
 export const LOG_FORMATS = ['text', 'json'] as const;
 
@@ -38,11 +44,20 @@ export class RealLog implements Log {
   private readonly minLevel: number;
   private readonly isJson: boolean;
   private readonly write: (entry: string) => void;
+  private readonly usesStderr: boolean;
+  private readonly maxUnsentBytes = MAX_UNSENT * heapLimitBytes();
+  /** Null unless entries are being dropped. */
+  private dropped: { audit: number; other: number } | null = null;
 
   constructor(options: RealLogOptions = {}) {
     this.minLevel = LEVELS.indexOf(options.level ?? 'info');
     this.isJson = options.format === 'json';
     this.write = options.write ?? ((entry) => void process.stderr.write(entry));
+    this.usesStderr = options.write === undefined;
+  }
+
+  get unsentBytes(): number {
+    return this.usesStderr ? process.stderr.writableLength : 0;
   }
 
   info(message: string): void {
@@ -58,13 +73,14 @@ export class RealLog implements Log {
   }
 
   audit(event: AuditEvent): void {
+    if (this.drops('audit')) return;
     const eventWithUser = { ...event, user: event.user ?? processUserName() };
     if (this.isJson) this.writeJson('audit', eventWithUser);
     else this.write(`${linePrefix('audit')}${formatAuditEvent(eventWithUser)}\n`);
   }
 
   private entry(level: LogLevel, message: string, cause?: unknown): void {
-    if (LEVELS.indexOf(level) < this.minLevel) return;
+    if (LEVELS.indexOf(level) < this.minLevel || this.drops('other')) return;
     const formattedCause = cause === undefined ? undefined : formatCause(cause);
     if (this.isJson) {
       this.writeJson(level, { message, cause: formattedCause });
@@ -72,6 +88,23 @@ export class RealLog implements Log {
     }
     const line = `${linePrefix(level)}${printable(message)}\n`;
     this.write(formattedCause === undefined ? line : `${line}${indent(formattedCause)}\n`);
+  }
+
+  /** Once the queue is full, drops all entries until it is empty, so that the log has a single gap. */
+  private drops(kind: 'audit' | 'other'): boolean {
+    if (this.dropped === null && this.unsentBytes < this.maxUnsentBytes) return false;
+    if (this.dropped === null) {
+      this.dropped = { audit: 0, other: 0 };
+      const { dropped } = this;
+      process.stderr.once('drain', () => {
+        this.dropped = null;
+        this.error(
+          `dropped ${dropped.audit} audit records and ${dropped.other} other entries: the log was read too slowly`,
+        );
+      });
+    }
+    this.dropped[kind]++;
+    return true;
   }
 
   private writeJson(level: string, fields: object): void {

@@ -1,6 +1,7 @@
 /** The real `World`: Node's clock, sockets, file system and random numbers. */
 
 import type { Log, World } from '#00-introduction/world.js';
+import { heapLimitBytes } from '#runtime/node/heap-limit.node.js';
 import { RealClock } from '#runtime/node/real-clock.node.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
@@ -20,5 +21,6 @@ export function realWorld(options: RealWorldOptions = {}): World {
     disk: new RealDisk(),
     random: new RealRandom(),
     log,
+    heapBytes: heapLimitBytes(),
   };
 }

@@ -1,0 +1,134 @@
+/**
+ * Zoowalk only: one budget for the memory that all connections hold: unfinished requests, unread replies and events,
+ * identities and watches. Back-pressure cannot bound their sum, because it does not limit the number of connections, and
+ * other clients' writes cause events. Over the budget, the connection that holds the most is closed.
+ *
+ * The budget is the part of the heap that the tree and the sessions leave free. Buffers count although they are outside the
+ * heap, because the container's limit is usually not far above the heap's. Sizes are estimates for V8 on 64 bits.
+ */
+import type { Address, World } from '#00-introduction/world.js';
+import type { DataTree } from '#01-data-model/data-tree.js';
+import { PathSet } from '#01-data-model/memory/path-set.js';
+import type { TreeWatches, Watcher, WatchManager } from '#02-watch/watch-manager.js';
+import type { RequestChain } from '#12-request-processors/request-chain.js';
+import { formatAddress } from '#runtime/network-error.js';
+
+/** For a simulated server. */
+const DEFAULT_HEAP_BYTES = 0x1000_0000;
+/** Fractions of the heap. With less than the rest free, V8 spends most of its time collecting garbage. */
+const USABLE_HEAP = 0.8;
+const MIN_BUDGET = 0.1;
+const MAX_FOR_SESSIONS = 0.25;
+
+const NODE_BYTES = 140;
+const SESSION_BYTES = 400;
+const WATCH_BYTES = 80;
+const WATCHED_PATH_BYTES = 170;
+
+export interface MemoryHolder extends Watcher {
+  readonly remote: Address;
+  readonly isClosed: boolean;
+  /** What it holds, except for its watches and the chunks that it has retained. */
+  readonly heldBytes: number;
+  readonly output: { readonly unsentBytes: number };
+  /** Its share of the budget at the last `update`. */
+  chargedBytes: number;
+  close(): void;
+}
+
+interface BudgetedServer {
+  readonly tree: DataTree;
+  readonly watches: TreeWatches;
+  readonly chain: Pick<RequestChain, 'sessions' | 'localSessions'>;
+}
+
+export class MemoryBudget {
+  /** Null while no server is serving. */
+  server: BudgetedServer | null = null;
+  private readonly heapBytes: number;
+  private readonly log: World['log'];
+  private readonly holders: () => readonly MemoryHolder[];
+  private readonly referenceCounts = new Map<Uint8Array, number>();
+  private usedBytes = 0;
+  private isRefusingSessions = false;
+
+  constructor({ heapBytes, log }: Pick<World, 'heapBytes' | 'log'>, holders: () => readonly MemoryHolder[]) {
+    this.heapBytes = heapBytes ?? DEFAULT_HEAP_BYTES;
+    this.log = log;
+    this.holders = holders;
+  }
+
+  /** Call after a connection has taken or released memory. This may close any connection, including that one. */
+  update(holder: MemoryHolder): void {
+    const watches = this.server?.watches;
+    const watchBytes = watches ? watchBytesOf(watches.data, holder) + watchBytesOf(watches.children, holder) : 0;
+    this.usedBytes -= holder.chargedBytes;
+    holder.chargedBytes = holder.isClosed ? 0 : holder.heldBytes + watchBytes;
+    this.usedBytes += holder.chargedBytes;
+    if (!holder.isClosed) this.enforce();
+  }
+
+  /** Counts a chunk of output once, however many replies refer to it. */
+  retain(chunk: Uint8Array): void {
+    const count = this.referenceCounts.get(chunk) ?? 0;
+    if (count === 0) this.usedBytes += chunk.length;
+    this.referenceCounts.set(chunk, count + 1);
+  }
+
+  release(chunk: Uint8Array): void {
+    const count = this.referenceCounts.get(chunk) as number;
+    if (count > 1) this.referenceCounts.set(chunk, count - 1);
+    else if (this.referenceCounts.delete(chunk)) this.usedBytes -= chunk.length;
+  }
+
+  /** A session outlives its connection, so closing one would free nothing. */
+  admitsSession(): boolean {
+    const count = this.server ? sessionCountOf(this.server) : 0;
+    const isFull = count * SESSION_BYTES >= MAX_FOR_SESSIONS * this.heapBytes;
+    if (isFull && !this.isRefusingSessions)
+      this.log.warn(`refusing new sessions: ${count} are open, which is the limit for this heap. ${ADVICE}`);
+    this.isRefusingSessions = isFull;
+    return !isFull;
+  }
+
+  private enforce(): void {
+    while (this.usedBytes + this.watchTableBytes > this.limitBytes) {
+      const holders = this.holders().filter((holder) => !holder.isClosed);
+      if (holders.length === 0) return;
+      const largest = holders.reduce((a, b) => (totalBytesOf(b) > totalBytesOf(a) ? b : a));
+      this.log.warn(
+        `closing connection of ${formatAddress(largest.remote)}: connections hold more than the memory budget of ` +
+          `${Math.round(this.limitBytes / 0x10_0000)} MiB, and this one holds the most in watches, unread replies and unfinished requests. ${ADVICE}`,
+      );
+      largest.close();
+      // The socket reports that it has closed only after this turn.
+      this.server?.watches.removeWatcher(largest);
+    }
+  }
+
+  private get watchTableBytes(): number {
+    const watches = this.server?.watches;
+    return watches ? WATCHED_PATH_BYTES * (watches.data.pathCount + watches.children.pathCount) : 0;
+  }
+
+  private get limitBytes(): number {
+    const { server, heapBytes } = this;
+    const storedBytes = server ? treeBytesOf(server.tree) + SESSION_BYTES * sessionCountOf(server) : 0;
+    return Math.max(MIN_BUDGET * heapBytes, USABLE_HEAP * heapBytes - storedBytes - (this.log.unsentBytes ?? 0));
+  }
+}
+
+const ADVICE = 'If the clients need this much, raise --max-old-space-size in NODE_OPTIONS';
+
+const totalBytesOf = ({ chargedBytes, output }: MemoryHolder): number => chargedBytes + output.unsentBytes;
+
+const sessionCountOf = ({ chain }: BudgetedServer): number => chain.sessions.count + (chain.localSessions?.count ?? 0);
+
+const treeBytesOf = (tree: DataTree): number => NODE_BYTES * tree.nodeCount + tree.pathCharacters;
+
+/** A learner's watch manager may lack `pathsOf`, or use a plain `Set`. Its watches are then not counted. */
+function watchBytesOf(manager: Partial<WatchManager>, watcher: Watcher): number {
+  const paths = manager.pathsOf?.(watcher);
+  // The table of watched paths may have its own copy of each.
+  return paths instanceof PathSet ? WATCH_BYTES * paths.size + 2 * paths.sizeBytes : 0;
+}

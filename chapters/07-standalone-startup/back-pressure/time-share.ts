@@ -1,0 +1,51 @@
+/**
+ * Zoowalk only: shares the server's one thread between its connections. Apache's server has a pool of them.
+ *
+ * Once requests have taken `TURN_MS`, the turn is used up. Until the event loop has run its timers and polled every socket
+ * again, a connection gets only a moment for a short input, such as a ping. The others wait here, and go on in FIFO order.
+ */
+import type { Clock } from '#00-introduction/world.js';
+import { Fifo } from '#runtime/fifo.js';
+
+const TURN_MS = 20;
+const MOMENT_MS = 1;
+const MAX_SHORT_INPUT_BYTES = 0x1000;
+
+export class TimeShare {
+  isUsedUp = false;
+  private readonly clock: Clock;
+  private readonly waiting = new Fifo<() => void>();
+  /** Adds up over quiet turns too, because noticing the end of each would cost more than a needless pause. */
+  private spentMs = 0;
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  /** Counts the time since `startMs`. @returns the current time */
+  chargeSince(startMs: number): number {
+    const nowMs = this.clock.monotonicMs();
+    this.spentMs += nowMs - startMs;
+    if (this.spentMs > TURN_MS && !this.isUsedUp) {
+      this.isUsedUp = true;
+      this.clock.atEndOfTurn(() => this.startTurn());
+    }
+    return nowMs;
+  }
+
+  /** Whether a connection that has just taken `takenMs` may go on with its input. */
+  admits(takenMs: number, inputBytes: number): boolean {
+    return !this.isUsedUp || (takenMs < MOMENT_MS && inputBytes <= MAX_SHORT_INPUT_BYTES);
+  }
+
+  /** Queues work for a later turn. Call it only while this one is used up. */
+  wait(run: () => void): void {
+    this.waiting.push(run);
+  }
+
+  private startTurn(): void {
+    this.isUsedUp = false;
+    this.spentMs = 0;
+    while (!this.isUsedUp && this.waiting.length > 0) this.waiting.shift()?.();
+  }
+}
