@@ -28,6 +28,8 @@ interface ChildList {
   /** The nodes at any depth below the parent, and the total length of their data. */
   descendantCount: number;
   descendantDataBytes: number;
+  /** The list that contains the parent. */
+  outer: ChildList | null;
   /** See `encodedChildren`. */
   encoded: Buffer | null;
 }
@@ -74,7 +76,8 @@ export class DataNode implements StatPersisted {
 
   /** Null for a leaf, which most nodes are. */
   private childList: ChildList | null = null;
-  private parent: DataNode | null = null;
+  /** The list that contains this node. */
+  private siblings: ChildList | null = null;
   private previousSibling: DataNode | null = null;
   private nextSibling: DataNode | null = null;
 
@@ -135,7 +138,7 @@ export class DataNode implements StatPersisted {
   }
 
   set data(data: Buffer | null) {
-    this.parent?.addToSubtree(0, (data?.length ?? 0) - this.dataLength);
+    addToTotals(this.siblings, 0, (data?.length ?? 0) - this.dataLength);
     const dataBytes = slabBytesOf(data);
     if (data === null || dataBytes === NOT_IN_SLAB) {
       this.slab.release(this.recordBytes - STAT_BYTES);
@@ -305,9 +308,9 @@ export class DataNode implements StatPersisted {
     return list.encoded;
   }
 
-  /** @param child must not be in any child list */
+  /** @param child must be a leaf, and not in any child list */
   addChild(child: DataNode): void {
-    this.childList ??= newChildList(child);
+    this.childList ??= newChildList(child, this.siblings);
     const list = this.childList;
     if (list.count > 0) {
       child.previousSibling = list.last;
@@ -317,15 +320,16 @@ export class DataNode implements StatPersisted {
     list.count++;
     list.pathCharacters += child.path.length;
     list.encoded = null;
-    child.parent = this;
-    this.addToSubtree(1 + child.descendantCount, child.subtreeDataBytes);
+    child.siblings = list;
+    addToTotals(list, 1, child.dataLength);
   }
 
   /** @param child must be a child of this node */
   removeChild(child: DataNode): void {
-    this.addToSubtree(-1 - child.descendantCount, -child.subtreeDataBytes);
-    child.parent = null;
     const list = this.childList as ChildList;
+    addToTotals(list, -1 - child.descendantCount, -child.subtreeDataBytes);
+    child.siblings = null;
+    if (child.childList !== null) child.childList.outer = null;
     const previous = child.previousSibling;
     const next = child.nextSibling;
     if (previous === null && next === null) this.childList = null;
@@ -338,15 +342,6 @@ export class DataNode implements StatPersisted {
     list.encoded = null;
     child.previousSibling = null;
     child.nextSibling = null;
-  }
-
-  /** Updates the totals of this node and its ancestors, so that no request has to walk a subtree to measure it. */
-  private addToSubtree(count: number, dataBytes: number): void {
-    for (let node: DataNode | null = this; node !== null; node = node.parent) {
-      const list = node.childList as ChildList;
-      list.descendantCount += count;
-      list.descendantDataBytes += dataBytes;
-    }
   }
 
   /** Faster than `getBigInt64`, which V8 does not inline on Node.js 20. */
@@ -373,15 +368,24 @@ export class DataNode implements StatPersisted {
   }
 }
 
-const newChildList = (first: DataNode): ChildList => ({
+const newChildList = (first: DataNode, outer: ChildList | null): ChildList => ({
   first,
   last: first,
   count: 0,
   pathCharacters: 0,
   descendantCount: 0,
   descendantDataBytes: 0,
+  outer,
   encoded: null,
 });
+
+/** Updates the totals of a list and of those above it, so that no request has to walk a subtree to measure it. */
+function addToTotals(innermost: ChildList | null, count: number, dataBytes: number): void {
+  for (let list = innermost; list !== null; list = list.outer) {
+    list.descendantCount += count;
+    list.descendantDataBytes += dataBytes;
+  }
+}
 
 /** A record is longer than 32 bytes, so adjacent records map to different cache slots. */
 const cacheIndexOf = (recordOffset: number): number => (recordOffset >>> 5) & (CACHED_VIEWS - 1);

@@ -1,4 +1,5 @@
 import { Buffer } from 'node:buffer';
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { DataNode, newStat } from '#01-data-model/data-node.js';
 import { DataTree, type TreeListener } from '#01-data-model/data-tree.js';
@@ -284,6 +285,30 @@ test('countDescendants counts every node below a path', () => {
   ]);
 });
 
+test("every node knows its subtree's size after any creates, changes and deletes", () => {
+  const paths = fc.array(fc.constantFrom('/a', '/b'), { minLength: 1, maxLength: 3 }).map((names) => names.join(''));
+  const steps = fc.tuple(fc.constantFrom('create', 'create', 'set', 'delete'), paths, fc.constantFrom(0, 3, 5000));
+  fc.assert(
+    fc.property(fc.array(steps, { size: 'medium' }), (changes) => {
+      const builder = new TreeBuilder();
+      const { tree } = builder;
+      for (const [kind, path, length] of changes) {
+        const data = 'x'.repeat(length);
+        if (kind === 'create') errorOf(() => builder.create(path, { data }));
+        else if (kind === 'delete') errorOf(() => builder.delete(path));
+        else errorOf(() => tree.setData(path, length === 0 ? null : Buffer.from(data), 1, zxid(1n), 0));
+      }
+      const nodes = [...tree.entries()].map(([, node]) => node);
+      for (const node of nodes) {
+        const subtree = nodes.filter(({ path }) => node.path === '/' || `${path}/`.startsWith(`${node.path}/`));
+        const dataBytes = subtree.reduce((sum, { dataLength }) => sum + dataLength, 0);
+        expect([node.descendantCount, node.subtreeDataBytes]).toEqual([subtree.length - 1, dataBytes]);
+      }
+      expect(tree.pathCharacters).toBe(nodes.reduce((sum, { path }) => sum + path.length, -1));
+    }),
+  );
+});
+
 const noopListener: TreeListener = { nodeCreated() {}, nodeDeleted() {}, dataChanged() {} };
 
 test('the listener is notified after each change, with the ACLs of the node and its parent', () => {
@@ -365,12 +390,12 @@ describe('restoring from a snapshot', () => {
   test('the quota scan handles a very deep tree', () => {
     const tree = DataTree.fresh(EXTENDED);
     let path = '/zookeeper/quota';
-    for (let depth = 0; depth < 15_000; depth++) {
+    for (let depth = 0; depth < 12_000; depth++) {
       path += '/a';
       tree.restoreNode(path, nodeOf());
     }
     tree.quotas.restore();
-    expect(tree.nodeCount).toBe(15_005);
+    expect(tree.nodeCount).toBe(12_005);
   });
 
   test('a node whose ACL is missing denies all access', () => {

@@ -8,8 +8,9 @@
  *
  * @apache server.ReferenceCountedACLCache
  */
-import { LongKeyMap } from '#01-data-model/memory/long-key-map.js';
+
 import { reportMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
+import { PathMap } from '#01-data-model/path-map.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { ANYONE_ID_UNSAFE } from '#06-network-protocol/znode/acls.js';
 
@@ -24,7 +25,8 @@ interface Entry {
 }
 
 export class AclCache {
-  private readonly byKey = new LongKeyMap<Entry>();
+  /** Unlike a `Map`, it stays fast with very long keys. */
+  private readonly byKey = new PathMap<Entry>();
   private readonly byId = new Map<number, Entry>();
   private lastId = 0;
   /** The most recently acquired entry, which is usually the next one too. */

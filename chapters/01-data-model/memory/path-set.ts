@@ -1,9 +1,17 @@
-/** A `Set` of paths that stays fast however long they are, and knows how much memory they take. */
-import { LongKeyMap } from '#01-data-model/memory/long-key-map.js';
+/**
+ * A `Set` of paths that stays fast however long they are, and knows how much memory they take. V8 hashes a string of more
+ * than 16,383 characters by its length alone, so in a plain `Set`, all such paths of one length collide.
+ */
+import { PathMap } from '#01-data-model/path-map.js';
+
+const MAX_HASHED_CHARACTERS = 16_383;
 
 export class PathSet implements Set<string> {
   sizeBytes = 0;
-  private readonly paths = new LongKeyMap<string>();
+  /** A short path is its own key, and a long one has a token. */
+  private readonly paths = new Map<string | object, string>();
+  /** Created for the first long path, because even an empty `PathMap` takes 8 KiB. */
+  private tokens: PathMap<object> | null = null;
 
   constructor(paths: Iterable<string> = []) {
     for (const path of paths) this.add(path);
@@ -14,20 +22,22 @@ export class PathSet implements Set<string> {
   }
 
   has(path: string): boolean {
-    return this.paths.get(path) !== undefined;
+    return this.paths.has(this.tokens?.get(path) ?? path);
   }
 
   add(path: string): this {
-    const { size } = this.paths;
-    this.paths.set(path, path);
-    if (this.paths.size > size) this.sizeBytes += sizeBytesOf(path);
+    if (this.has(path)) return this;
+    if (path.length > MAX_HASHED_CHARACTERS) this.tokens = (this.tokens ?? new PathMap()).set(path, {});
+    this.paths.set(this.tokens?.get(path) ?? path, path);
+    this.sizeBytes += sizeBytesOf(path);
     return this;
   }
 
   delete(path: string): boolean {
-    const wasPresent = this.paths.delete(path);
-    if (wasPresent) this.sizeBytes -= sizeBytesOf(path);
-    return wasPresent;
+    if (!this.paths.delete(this.tokens?.get(path) ?? path)) return false;
+    this.tokens?.delete(path);
+    this.sizeBytes -= sizeBytesOf(path);
+    return true;
   }
 
   clear(): void {

@@ -12,7 +12,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { DataNode } from '#01-data-model/data-node.js';
-import { PathTrie } from '#01-data-model/quota/path-trie.js';
+import { PathMap } from '#01-data-model/path-map.js';
 import { nodeName, parentPath } from '#01-data-model/znode/node-path.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import {
@@ -36,7 +36,7 @@ export interface QuotaNodes {
 
 export class Quotas {
   private readonly nodes: QuotaNodes;
-  private readonly limited = new PathTrie();
+  private readonly limited = new PathMap<object>();
   /** Every step of a multi reads the limits, and a client can fill their node with a megabyte. */
   private readonly parsed = new WeakMap<Buffer, StatsTrack>();
 
@@ -69,7 +69,7 @@ export class Quotas {
 
   nodeCreated(path: string, dataBytes: number): void {
     const limited = quotaTargetOf(path, LIMIT_NODE);
-    if (limited !== null) this.limited.add(limited);
+    if (limited !== null) this.limited.set(limited, {});
     const counted = quotaTargetOf(path, STAT_NODE);
     if (counted !== null) this.recount(counted);
     this.updateUsage(path, 1, dataBytes);
@@ -88,7 +88,7 @@ export class Quotas {
   /** Registers the quotas in a loaded snapshot and recomputes their usage. */
   restore(): void {
     for (const limited of this.limitedPaths()) {
-      this.limited.add(limited);
+      this.limited.set(limited, {});
       this.recount(limited);
     }
   }
@@ -117,7 +117,9 @@ export class Quotas {
 
   /** The nearest path at or above `path` that has a quota. The root cannot have one. */
   private findQuotaPrefix(path: string): string | null {
-    return this.limited.longestPrefix(path);
+    if (this.limited.size === 0) return null;
+    for (let prefix = path; prefix !== '/'; prefix = parentPath(prefix)) if (this.limited.has(prefix)) return prefix;
+    return null;
   }
 
   private recount(prefix: string): void {

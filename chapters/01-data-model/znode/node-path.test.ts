@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeName, parentPath, pathHash } from '#01-data-model/znode/node-path.js';
 
@@ -30,6 +31,22 @@ test.each(['/a', '/a/b', '/a/b/c', '//'])('the parent of %j has the same hash wh
   expect(pathHash(parent)).toBe(asParent);
   expect(pathHash(path) === asParent).toBe(path === parent);
 });
+
+test('a walk up to the root finds the same parents and hashes as separate lookups', () => {
+  const paths = fc.array(fc.constantFrom('/', '/', 'a', '東', 'x'.repeat(200))).map((parts) => parts.join(''));
+  fc.assert(
+    fc.property(paths, (path) => {
+      const walk: [string, number][] = [];
+      for (let each = path; each !== '/'; each = parentPath(each)) walk.push([each, pathHash(each)]);
+      for (const [i, [each, hash]] of walk.entries()) {
+        pathHash('/somebody/else');
+        expect([pathHash(each), walk[i + 1]?.[0] ?? '/']).toEqual([hash, parentOf(each)]);
+      }
+    }),
+  );
+});
+
+const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/'))) || '/';
 
 /**
  * Pairs of names that collide under plain FNV-1a regardless of the upper 25 bits of the seed. There is one pair for

@@ -1,17 +1,14 @@
-import { LongKeyMap } from '#01-data-model/memory/long-key-map.js';
-
 /**
- * A trie of paths that finds the longest stored prefix of a path in a single pass, at any depth.
- *
- * @apache PathTrie
+ * A trie of paths that finds the longest stored prefix of a path in a single pass, at any depth. The server no
+ * longer uses it, but a learner's file from an earlier starter may import it.
  */
 export class PathTrie {
-  private readonly root: TrieNode = { isTerminal: false, children: new LongKeyMap() };
+  private readonly root: TrieNode = { isTerminal: false, children: new Map() };
 
   add(path: string): void {
     let node = this.root;
     for (const name of splitPath(path)) {
-      const child: TrieNode = node.children.get(name) ?? { isTerminal: false, children: new LongKeyMap() };
+      const child: TrieNode = node.children.get(name) ?? { isTerminal: false, children: new Map() };
       node.children.set(name, child);
       node = child;
     }
@@ -50,7 +47,7 @@ export class PathTrie {
 
 interface TrieNode {
   isTerminal: boolean;
-  readonly children: LongKeyMap<TrieNode>;
+  readonly children: Map<string, TrieNode>;
 }
 
 const splitPath = (path: string): string[] => path.slice(1).split('/');

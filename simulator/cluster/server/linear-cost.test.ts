@@ -1,0 +1,158 @@
+/** No request costs the product of two sizes, whether it is served or replayed. These tests count the work, and time nothing. */
+import { Buffer } from 'node:buffer';
+import { expect, test } from 'vitest';
+import { DataNode } from '#01-data-model/data-node.js';
+import { nodeDigest } from '#01-data-model/digest/tree-digest.js';
+import { parentPath } from '#01-data-model/znode/node-path.js';
+import type { MultiStep } from '#06-network-protocol/multi.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { createRequest, deleteRequest, setDataRequest } from '#tests/clients/requests.js';
+import { SimulatedRawClient } from '#tests/clients/simulated-raw-client.js';
+
+async function start() {
+  const zoo = new SimulatedServer({ seed: 1, config: { enforceQuota: true } });
+  await zoo.settle(zoo.start());
+  const client = await new SimulatedRawClient(zoo, 'client').openSession();
+  /** Waits for the replies, all of which must be successes. */
+  const settle = async (): Promise<void> => {
+    await zoo.simulation.runFor(1000);
+    expect(client.replies.filter(({ err }) => err !== 0)).toEqual([]);
+  };
+  return { zoo, client, settle };
+}
+
+/** Adds up a measure of each call of a method or a getter. `vi.spyOn` would itself use the collections that it watches. */
+async function measure(
+  target: object,
+  name: string,
+  measureCall: (self: never, first: never) => number,
+  run: () => unknown,
+): Promise<number> {
+  const descriptor = Object.getOwnPropertyDescriptor(target, name) as PropertyDescriptor;
+  const original = descriptor.get ?? descriptor.value;
+  let total = 0;
+  function measured(this: never, ...values: never[]) {
+    total += measureCall(this, values[0] as never);
+    return original.apply(this, values);
+  }
+  Object.defineProperty(target, name, { ...descriptor, [descriptor.get ? 'get' : 'value']: measured });
+  try {
+    await run();
+  } finally {
+    Object.defineProperty(target, name, descriptor);
+  }
+  return total;
+}
+
+const create = (path: string): MultiStep => ({ type: OpCode.create, record: createRequest(path) });
+const repeated = <T>(count: number, ...items: T[]): T[] => Array<T[]>(count).fill(items).flat();
+
+test('counting a subtree and setting a quota do not walk it', async () => {
+  const { zoo, client, settle } = await start();
+  const stats = '/zookeeper/quota/app/zookeeper_stats';
+  client.send(
+    'multi',
+    ['/app', '/zookeeper/quota/app', ...Array.from({ length: 50 }, (_, i) => `/app/${i}`)].map(create),
+  );
+  await settle();
+  const listings = await measure(
+    DataNode.prototype,
+    'children',
+    ({ path }: DataNode) => (path === '/app' ? 1 : 0),
+    async () => {
+      client.send('getAllChildrenNumber', { path: '/' });
+      client.send('multi', [
+        ...repeated(20, create(stats), { type: OpCode.delete, record: deleteRequest(stats) }),
+        create(stats),
+      ]);
+      await settle();
+      await zoo.settle(zoo.restart());
+    },
+  );
+  expect(zoo.server?.tree.get(stats)?.data?.toString()).toBe('count=51,bytes=0');
+  expect(listings).toBe(0);
+});
+
+test("a multi parses its quota's limits once", async () => {
+  const { zoo, client, settle } = await start();
+  const limits = createRequest('/zookeeper/quota/app/zookeeper_limits', { data: Buffer.alloc(100_000, 'x') });
+  client.send('create', createRequest('/app'), createRequest('/zookeeper/quota/app'), limits);
+  client.send('create', createRequest('/zookeeper/quota/app/zookeeper_stats'));
+  await settle();
+  const parses = await measure(
+    String.prototype,
+    'split',
+    (text: string, separator: unknown) => (text.length === 100_000 && separator !== '=' ? 1 : 0),
+    () => {
+      client.send('multi', repeated(50, { type: OpCode.setData, record: setDataRequest('/app', 'x') }));
+      return settle();
+    },
+  );
+  expect([parses, zoo.server?.tree.require('/app').version]).toEqual([1, 50]);
+});
+
+test('getEphemerals does not scan its prefix for each node', async () => {
+  const { client, settle } = await start();
+  client.send('create', ...repeated(50, createRequest('/n', { flags: CreateMode.ephemeralSequential })));
+  const scans = await measure(
+    String.prototype,
+    'trim',
+    (text: string) => (text.length === 5000 ? 1 : 0),
+    () => {
+      client.send('getEphemerals', { prefixPath: ' '.repeat(5000) });
+      return settle();
+    },
+  );
+  expect(scans).toBe(1);
+});
+
+test('the search for recursive watches and quotas reads a deep path only a few times', async () => {
+  const path = '/n'.repeat(5000);
+  const characters = await measure(
+    String.prototype,
+    'charCodeAt',
+    () => 1,
+    () => {
+      for (let ancestor = path; ancestor !== '/'; ) ancestor = parentPath(ancestor);
+    },
+  );
+  expect(characters).toBeLessThan(5 * path.length);
+});
+
+test('the digest reads long data once, however many nodes change in turn', () => {
+  const stat = new DataNode(null, 0, null);
+  const nodes = ['/a', '/b', '/c'].map((path) => ({ path, data: Buffer.alloc(5000) }));
+  const digests = () => nodes.map(({ path, data }) => nodeDigest(path, data, stat));
+  const before = digests();
+  // A node's data never changes in place, so only a second pass would notice this.
+  for (const { data } of nodes) data.fill(1);
+  expect(digests()).toEqual(before);
+});
+
+test.each([
+  [Set.prototype, 'add'],
+  [Map.prototype, 'set'],
+])('no collection gets a key that V8 hashes by its length alone (%#)', async (prototype, name) => {
+  const { zoo, client, settle } = await start();
+  const long = `/${'n'.repeat(17_000)}`;
+  const acl = [...(createRequest('/').acl ?? []), { perms: 1, id: { scheme: 'digest', id: `${long}:x` } }];
+  const longKeys = await measure(
+    prototype,
+    name,
+    // One request's ACL has few such keys, and its duplicates are dropped through a temporary map.
+    (_, key: unknown) => (typeof key === 'string' && key.length > 16_383 && !key.startsWith('1 digest:') ? 1 : 0),
+    async () => {
+      client.send('create', createRequest(long, { flags: CreateMode.ephemeral, acl }));
+      client.send('createContainer', createRequest(`${long}-container`, { flags: CreateMode.container }));
+      client.send('multi', [`/zookeeper/quota${long}`, `/zookeeper/quota${long}/zookeeper_limits`].map(create));
+      client.send('getData', { path: long, watch: true });
+      client.send('addWatch', { path: long, mode: 0 });
+      client.send('closeSession', null);
+      await settle();
+      await zoo.settle(zoo.restart());
+    },
+  );
+  expect(longKeys).toBe(0);
+});
