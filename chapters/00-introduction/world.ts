@@ -253,4 +253,6 @@ export interface Log {
   audit?(event: AuditEvent): void;
   /** The length of the entries that wait in memory for a slow reader. Absent if entries never wait. */
   readonly unsentBytes?: number;
+  /** Calls `run` once the entries that are waiting now have been sent. */
+  afterSent?(run: () => void): void;
 }

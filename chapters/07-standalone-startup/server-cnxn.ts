@@ -303,6 +303,15 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.cnxns.memory.update(this);
   }
 
+  reserveOutput(bytes: number): () => void {
+    this.flow.replyBudget.reservedBytes += bytes;
+    this.pauseIfNeeded();
+    return () => {
+      this.flow.replyBudget.reservedBytes -= bytes;
+      this.resumeIfReady();
+    };
+  }
+
   /** Sends a watch event. */
   process(type: number, path: string, zxid: Zxid, acl: readonly ACL[] | null): void {
     if (this.isClosed || !this.server.access.permits(acl, Perms.read, this.auth.identities)) return;

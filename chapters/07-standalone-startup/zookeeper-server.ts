@@ -98,10 +98,10 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.maxElementBytes = maxElementBytes(config);
     this.access = new BoundedAccessControl(config);
     const { tree, watches, access, stats } = this;
-    const { clock } = world;
+    const { clock, log } = world;
     const inProcess = new RequestsInProcess();
     // The optional audit log records who changed each znode, including the ephemeral ones that end with a session.
-    const audit = config.auditEnabled ? new AuditLog(world, access, () => cnxns.resumePaused()) : undefined;
+    const audit = config.auditEnabled ? new AuditLog(log, access) : undefined;
     if (audit) database.onSessionClose = (id) => audit.logSessionClose(id, database.tree.ephemerals(id));
     this.state = { clock, tree, statCache: new StatCache(tree), watches, access, stats, inProcess, audit };
     const admit = (request: Request): void => this.submitRequestNow(request);

@@ -10,7 +10,6 @@ import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-b
 import { RequestBudget } from '#07-standalone-startup/back-pressure/request-budget.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { ConnectionThrottle } from '#09-session-creation/connection-throttle.js';
-import type { AuditBacklog } from '#12-request-processors/audit/audit-backlog.js';
 import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import type { RequestChain } from '#12-request-processors/request-chain.js';
 import type { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
@@ -20,7 +19,6 @@ import type { RequestThrottler } from '#12-request-processors/throttling/request
 export class ClientLimits {
   readonly connectionThrottle: ConnectionThrottle;
   readonly requestBudget: RequestBudget;
-  readonly auditBacklog: AuditBacklog | undefined;
   private readonly memory: MemoryBudget;
   private readonly config: ServerConfig;
   /** Read twice per request, and a lookup in the large `config` is slow. */
@@ -32,7 +30,7 @@ export class ClientLimits {
   constructor(
     world: World,
     config: ServerConfig,
-    { stats, inProcess, audit }: ReplicaState,
+    { stats, inProcess }: ReplicaState,
     throttler: Pick<RequestThrottler, 'queueLength'>,
     cnxns: { readonly memory: MemoryBudget; resumePaused(): void },
   ) {
@@ -43,7 +41,6 @@ export class ClientLimits {
     this.throttler = throttler;
     this.connectionThrottle = new ConnectionThrottle(world, config);
     this.requestBudget = new RequestBudget(world.clock, inProcess, () => cnxns.resumePaused());
-    this.auditBacklog = audit?.backlog;
     this.memory = cnxns.memory;
   }
 

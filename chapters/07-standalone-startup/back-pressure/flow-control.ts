@@ -93,8 +93,7 @@ export class FlowControl {
   }
 
   private mustPause(): boolean {
-    if (this.cnxn.isSuspended || this.isFull || this.parser.isWaitingForRoom) return true;
-    if (this.isWaitingForTurn || this.limits?.auditBacklog?.holdsBack(this.cnxn)) return true;
+    if (this.cnxn.isSuspended || this.isFull || this.parser.isWaitingForRoom || this.isWaitingForTurn) return true;
     return this.cnxn.outstanding > 0 && this.limits?.isOverloaded === true;
   }
 

@@ -5,7 +5,7 @@
  * @apache audit.AuditHelper, audit.ZKAuditProvider
  */
 
-import type { Log, World } from '#00-introduction/world.js';
+import type { Log } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -16,7 +16,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { formatPerms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { AuditBacklog } from '#12-request-processors/audit/audit-backlog.js';
+import type { Requester } from '#12-request-processors/request.js';
 import { type AuditEvent, formatAuditEvent } from '#runtime/audit-event.js';
 
 /**
@@ -51,7 +51,7 @@ const NODE_TYPES: ReadonlyMap<unknown, string> = new Map(
 
 /** The parts of a request that the audit log uses. */
 interface Request {
-  readonly requester: object | null;
+  readonly requester: Pick<Requester, 'reserveOutput'> | null;
   readonly session: Session;
   readonly identities: Identities;
   readonly operation: { readonly opcode: number };
@@ -66,22 +66,24 @@ interface AuditedFields {
 }
 
 export class AuditLog {
-  readonly backlog: AuditBacklog;
   private readonly log: Log;
   private readonly access: AccessControl;
   /** The `user` field of later records. A connection that authenticates again has new `Identities`. */
   private readonly shortUsers = new WeakMap<Identities, string>();
 
-  /** @param onRoom called when connections that wait for the log's reader may be able to resume */
-  constructor(world: Pick<World, 'clock' | 'log'>, access: AccessControl, onRoom: () => void) {
-    this.backlog = new AuditBacklog(world, onRoom);
-    this.log = world.log;
+  constructor(log: Log, access: AccessControl) {
+    this.log = log;
     this.access = access;
   }
 
   /** Logs a client's write, whether it succeeded or failed. */
   logRequest(request: Request, result: TxnResult): void {
-    this.backlog.charge(request.requester ?? this, request.session.id, () => this.logSteps(request, result));
+    const unsentBytes = this.log.unsentBytes ?? 0;
+    this.logSteps(request, result);
+    // Java would block on a full pipe. Here the records wait in memory, and count as their connection's unread output.
+    const queuedBytes = (this.log.unsentBytes ?? 0) - unsentBytes;
+    const release = queuedBytes > 0 && request.requester?.reserveOutput?.(queuedBytes);
+    if (release) this.log.afterSent?.(release);
   }
 
   private logSteps(request: Request, result: TxnResult): void {

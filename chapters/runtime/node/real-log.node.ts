@@ -46,8 +46,7 @@ export class RealLog implements Log {
   private readonly write: (entry: string) => void;
   private readonly usesStderr: boolean;
   private readonly maxUnsentBytes = MAX_UNSENT * heapLimitBytes();
-  /** Null unless entries are being dropped. */
-  private dropped: { audit: number; other: number } | null = null;
+  private dropped = { audit: 0, other: 0 };
 
   constructor(options: RealLogOptions = {}) {
     this.minLevel = LEVELS.indexOf(options.level ?? 'info');
@@ -58,6 +57,10 @@ export class RealLog implements Log {
 
   get unsentBytes(): number {
     return this.usesStderr ? process.stderr.writableLength : 0;
+  }
+
+  afterSent(run: () => void): void {
+    process.stderr.write('', run);
   }
 
   info(message: string): void {
@@ -92,19 +95,18 @@ export class RealLog implements Log {
 
   /** Once the queue is full, drops all entries until it is empty, so that the log has a single gap. */
   private drops(kind: 'audit' | 'other'): boolean {
-    if (this.dropped === null && this.unsentBytes < this.maxUnsentBytes) return false;
-    if (this.dropped === null) {
-      this.dropped = { audit: 0, other: 0 };
-      const { dropped } = this;
-      process.stderr.once('drain', () => {
-        this.dropped = null;
-        this.error(
-          `dropped ${dropped.audit} audit records and ${dropped.other} other entries: the log was read too slowly`,
-        );
-      });
-    }
-    this.dropped[kind]++;
+    const { dropped } = this;
+    const isDropping = dropped.audit + dropped.other > 0;
+    if (!isDropping && this.unsentBytes < this.maxUnsentBytes) return false;
+    dropped[kind]++;
+    if (!isDropping) this.afterSent(() => this.reportDropped());
     return true;
+  }
+
+  private reportDropped(): void {
+    const { audit, other } = this.dropped;
+    this.dropped = { audit: 0, other: 0 };
+    this.error(`dropped ${audit} audit records and ${other} other entries, because the log was read too slowly`);
   }
 
   private writeJson(level: string, fields: object): void {

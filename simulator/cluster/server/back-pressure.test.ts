@@ -136,7 +136,7 @@ test('replies share the data of a node that grew while the reads waited', async 
   const setup = await standalone();
   setup.slow.send('setData', setDataRequest('/', 'x'.repeat(1_000_000)));
   setup.slow.send('getData', ...repeated(400, { path: '/', watch: false }));
-  // Copies of 400 MB would exceed the backlog limit, and the server would close the connection.
+  // Copies of 400 MB would exceed the memory budget, and the server would close the connection.
   expect(await readsWhilePaused(setup)).toBe(400);
   expect(setup.server.cnxns.connections.length).toBe(2);
 });
@@ -161,20 +161,4 @@ test('a client that closes its session behind large reads gets them all first', 
   await readAll(setup, 9);
   await setup.simulation.runFor(100);
   expect(setup.slow.isClosed).toBe(true);
-});
-
-test('the server closes connections whose unread watch events together exceed the backlog limit', async () => {
-  const { simulation, server, other } = await standalone();
-  const path = `/${'n'.repeat(500_000)}`;
-  await simulation.settle(other.create(path));
-  for (let i = 0; i < 30; i++) {
-    const watcher = await new SimulatedRawClient({ simulation }, `watcher-${i}`).openSession();
-    watcher.pause();
-    watcher.send('addWatch', { path: '/', mode: 1 });
-  }
-  await simulation.runFor(100);
-  // 7 MB for each watcher, 210 MB in all.
-  for (let i = 0; i < 14; i++) await simulation.settle(other.setData(path, 'x'));
-  expect(server.cnxns.connections.length).toBeLessThan(30);
-  expect(server.cnxns.connections.length).toBeGreaterThan(20);
 });

@@ -1,0 +1,252 @@
+/** One client cannot take the server's time, memory or log from the others. */
+import { Buffer } from 'node:buffer';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { NO_ZXID } from '#06-network-protocol/ids.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
+import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { createRequest, setDataRequest } from '#tests/clients/requests.js';
+import { SimulatedRawClient } from '#tests/clients/simulated-raw-client.js';
+
+const MIB = 0x10_0000;
+const ROOT = { path: '/', watch: false };
+const times = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
+
+/** With a heap of 20 MiB, the budget is 16 MiB. */
+async function start(config: Partial<ServerConfig> = {}, heapBytes = 20 * MIB) {
+  const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK, config: { maxClientCnxns: 0, ...config } });
+  Object.assign(zoo.machine.world, { heapBytes });
+  await zoo.settle(zoo.start());
+  const other = await zoo.settle(zoo.connect('other'));
+  const open = (name: string) => new SimulatedRawClient(zoo, name).openSession();
+  const logged = (text: string) => zoo.machine.logEntries.filter(({ message }) => message.includes(text));
+  return { zoo, server: zoo.server as ZooKeeperServer, other, open, logged };
+}
+
+describe('when each read takes 5 ms', () => {
+  /** Simulated code takes no time, so the server's clock is moved by hand. */
+  async function startSlow(config: Partial<ServerConfig> = {}) {
+    const setup = await start(config);
+    const { clock } = setup.zoo.machine.world;
+    const monotonicMs = clock.monotonicMs.bind(clock);
+    const atEndOfTurn = clock.atEndOfTurn.bind(clock);
+    vi.spyOn(clock, 'monotonicMs').mockImplementation(() => monotonicMs() + 5 * setup.server.stats.reads);
+    vi.spyOn(clock, 'atEndOfTurn').mockImplementation((run) => void clock.schedule(20, () => atEndOfTurn(run)));
+    onTestFinished(() => void vi.restoreAllMocks());
+    return setup;
+  }
+
+  test('a ping does not wait for a flood, whose replies all arrive in order', async () => {
+    const { zoo, server, open } = await startSlow();
+    const [flooder, pinger] = [await open('flooder'), await open('pinger')];
+    flooder.send('exists', ...times(200, () => ROOT));
+    await zoo.simulation.runUntil(() => server.stats.reads > 0);
+    pinger.send('ping', null);
+    await zoo.simulation.runUntil(() => pinger.replies.length === 1);
+    expect(server.stats.reads).toBeLessThan(12);
+    await zoo.simulation.runUntil(() => flooder.replies.length === 200);
+    expect(flooder.replies.map(({ xid }) => xid)).toEqual(times(200, (i) => i + 1));
+  });
+
+  test('floods take turns, and more of them do not lengthen a turn', async () => {
+    const { zoo, server, open } = await startSlow();
+    const flooders = [await open('a'), await open('b'), await open('c')];
+    for (const flooder of flooders) flooder.send('exists', ...times(400, () => ROOT));
+    await zoo.simulation.runUntil(() => server.stats.reads > 0);
+    await zoo.simulation.runFor(5);
+    expect(server.stats.reads).toBe(5);
+    await zoo.simulation.runUntil(() => flooders.some(({ replies }) => replies.length === 100));
+    expect(Math.min(...flooders.map(({ replies }) => replies.length))).toBeGreaterThanOrEqual(90);
+  });
+
+  test('`wchp` waits for its turn, and `srvr` does not', async () => {
+    const { zoo, server, open } = await startSlow({ fourLetterWordsWhitelist: ['*'] });
+    (await open('flooder')).send('exists', ...times(20, () => ROOT));
+    await zoo.simulation.runUntil(() => server.stats.reads > 0);
+    const executed = vi.spyOn(server, 'executeFourLetterWord');
+    const slow = new SimulatedRawClient(zoo, 'slow');
+    slow.sendBytes(Buffer.from('wchp'));
+    await zoo.simulation.runFor(2);
+    new SimulatedRawClient(zoo, 'probe').sendBytes(Buffer.from('srvr'));
+    await zoo.simulation.runUntil(() => slow.isClosed);
+    expect(executed.mock.calls.map(([word]) => word)).toEqual(['srvr', 'wchp']);
+  });
+});
+
+test('a large write gets its turn beside a connection that never stops sending them', async () => {
+  const { zoo, other, open } = await start({}, 1024 * MIB);
+  zoo.machine.disk.faults.syncMs = [20, 20];
+  const flooder = await open('flooder');
+  // Each of these takes the whole budget for outstanding requests.
+  const steps = times(33_000, () => ({ type: OpCode.check, record: { path: '/', version: -1 } }) as const);
+  flooder.send('multi', ...times(8, () => steps));
+  await zoo.simulation.runUntil(() => flooder.replies.length === 1);
+  await zoo.settle(other.create('/large', Buffer.alloc(10_000)));
+  expect(flooder.replies.length).toBeLessThan(5);
+});
+
+describe('the memory budget closes only the connection that holds the most', () => {
+  type Setup = Awaited<ReturnType<typeof start>>;
+  const watchOf = (path: string) => ({ path, watch: true });
+
+  // Each of these holds about `mebibytes`.
+  const holders: [string, (setup: Setup, client: SimulatedRawClient, mebibytes: number) => unknown][] = [
+    [
+      'watches',
+      (_, client, mebibytes) =>
+        client.send('setWatches', {
+          relativeZxid: NO_ZXID,
+          dataWatches: [],
+          childWatches: [],
+          existWatches: times(4000 * mebibytes, (i) => `/${mebibytes}-${i}`),
+        }),
+    ],
+    [
+      'watches on long paths',
+      (_, client, mebibytes) => client.send('exists', ...times(mebibytes, (i) => watchOf(`/${i}`.padEnd(MIB / 2)))),
+    ],
+    [
+      'an unfinished request',
+      (_, client, mebibytes) => {
+        const start = Buffer.alloc((mebibytes * MIB) / 2);
+        start.writeInt32BE(start.length);
+        client.sendBytes(start);
+      },
+    ],
+    [
+      'unread events',
+      async ({ zoo, other }, client, mebibytes) => {
+        const parent = await zoo.settle(other.create(`/${mebibytes}`));
+        const path = await zoo.settle(other.create(`${parent}/`.padEnd(MIB / 2, 'n')));
+        client.send('addWatch', { path: parent, mode: 1 });
+        await zoo.simulation.runFor(100);
+        client.pause();
+        for (let i = 1; i < 2 * mebibytes; i++) await zoo.settle(other.setData(path, ''));
+        await zoo.settle(other.delete(path));
+      },
+    ],
+    [
+      'an unread reply with data that has since been deleted',
+      async ({ zoo, other }, client, mebibytes) => {
+        const paths = times(mebibytes, (i) => `/${i}`);
+        for (const path of paths) await zoo.settle(other.create(path, Buffer.alloc(MIB)));
+        client.pause();
+        client.send(
+          'multiRead',
+          paths.map((path) => ({ type: OpCode.getData, record: { path, watch: false } })),
+        );
+        await zoo.simulation.runFor(100);
+        for (const path of paths) await zoo.settle(other.delete(path));
+      },
+    ],
+  ];
+
+  test.each(holders)('in %s', async (_, hold) => {
+    const setup = await start({ juteMaxBufferBytes: 16 * MIB });
+    const { zoo, server, other, open, logged } = setup;
+    const openCount = async (name: string, mebibytes: number): Promise<number> => {
+      await hold(setup, await open(name), mebibytes);
+      await zoo.simulation.runFor(2000);
+      return server.cnxns.size;
+    };
+    expect(await openCount('largest', 10)).toBe(2);
+    const largest = server.cnxns.connections[1];
+    expect(await openCount('smallest', 3)).toBe(3);
+    expect(await openCount('last', 7)).toBe(3);
+    expect(largest?.isClosed).toBe(true);
+    expect(logged('memory budget')).toHaveLength(1);
+    // The closed connection's share is free again.
+    expect(await openCount('later', 2)).toBe(4);
+    expect(await zoo.settle(other.create('/alive'))).toBe('/alive');
+  });
+});
+
+test('unread replies with the same data count it once, and no longer once they have been read', async () => {
+  const { zoo, other, open, logged } = await start();
+  await zoo.settle(other.create('/large'));
+  const readers: SimulatedRawClient[] = [];
+  for (let i = 0; i < 25; i++) readers.push(await open(`reader-${i}`));
+  for (let round = 1; round <= 20; round++) {
+    await zoo.settle(other.setData('/large', Buffer.alloc(1_000_000)));
+    const some = round === 1 ? readers : readers.slice(0, 1);
+    for (const reader of some) {
+      reader.pause();
+      reader.send('getData', { path: '/large', watch: false });
+    }
+    await zoo.simulation.runFor(100);
+    for (const reader of some) reader.resume();
+    await zoo.simulation.runUntil(() => some.every(({ isClosed, replies }) => isClosed || replies.length === round));
+  }
+  expect(logged('memory budget')).toEqual([]);
+});
+
+test('the budget shrinks as the tree grows', async () => {
+  const { zoo, other, open } = await start();
+  const watcher = await open('watcher');
+  watcher.send('exists', ...times(10, (i) => ({ path: `/${i}`.padEnd(MIB / 2), watch: true })));
+  await zoo.simulation.runUntil(() => watcher.replies.length === 10);
+  for (let i = 0; i < 14; i++) await zoo.settle(other.create(`/${i}`.padEnd(MIB / 2, 'n')));
+  expect(watcher.isClosed).toBe(true);
+});
+
+test('abandoned sessions make the server refuse new ones until they expire, but an open one can resume', async () => {
+  const { zoo, server, other, open, logged } = await start({}, 32_000);
+  for (let i = 0; i < 25; i++) (await open('visitor')).close();
+  expect(server.chain.sessions.count).toBe(20);
+  expect(logged('refusing new sessions')).toHaveLength(1);
+  server.cnxns.closeConnections();
+  await zoo.simulation.runFor(3000);
+  expect(await zoo.settle(other.create('/alive'))).toBe('/alive');
+  await zoo.simulation.runFor(45_000);
+  expect((await open('visitor')).isClosed).toBe(false);
+});
+
+describe('with audit logging', () => {
+  const multiOf = (count: number) => times(count, () => ({ type: OpCode.setData, record: setDataRequest('/', '') }));
+
+  test('a connection waits for a log that is not read, the others go on, and every write is logged', async () => {
+    const { zoo, other, open } = await start({ auditEnabled: true });
+    const waiting: (() => void)[] = [];
+    const { log } = zoo.machine.world;
+    let records = 0;
+    const pipe = Object.assign(log, {
+      unsentBytes: 0,
+      afterSent: (run: () => void) => waiting.push(run),
+      audit() {
+        records++;
+        pipe.unsentBytes += 1000;
+      },
+    });
+    const flooder = await open('flooder');
+    for (let i = 0; i < 5; i++) {
+      flooder.send('multi', multiOf(1100));
+      await zoo.simulation.runFor(100);
+    }
+    await zoo.settle(other.create('/alive'));
+    expect(records).toBe(1100 + 1);
+    while (waiting.length > 0) {
+      waiting.shift()?.();
+      await zoo.simulation.runFor(100);
+    }
+    expect(records).toBe(5 * 1100 + 1);
+  });
+
+  test("only a connection's first record has all of many long names, and ordinary names stay whole", async () => {
+    const { zoo, open, logged } = await start({ auditEnabled: true });
+    const usersOf = async (names: string[]) => {
+      const client = await open('client');
+      client.send('auth', ...names.map((name) => ({ type: 0, scheme: 'digest', auth: Buffer.from(`${name}:x`) })));
+      client.send('multi', multiOf(1));
+      client.send('create', createRequest('/'));
+      await zoo.simulation.runFor(100);
+      const records = logged('operation=').slice(-2);
+      return records.map(({ message }) => /user=([^\t]*)/.exec(message)?.[1]?.split(',').slice(1));
+    };
+    const ordinary = ['a'.repeat(200), 'b'.repeat(200), 'payout'];
+    expect(await usersOf(ordinary)).toEqual([ordinary, ordinary]);
+    const long = times(15, (i) => `${i}`.padEnd(256, 'n'));
+    expect(await usersOf(long)).toEqual([long, long.map((name) => name.slice(0, 16))]);
+  });
+});
