@@ -20,8 +20,11 @@ import type { TlsKeys } from '#security/tls/tls-keys.node.js';
 
 const HANDSHAKE_BYTE = 0x16;
 const DEFAULT_MAX_HANDSHAKES = 256;
-/** In a renegotiation, an accepted client could present another certificate, which would not be checked. */
-const NO_RENEGOTIATION = { secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
+/**
+ * A renegotiation could swap an accepted certificate, and a resumed TLS session could outlive it. Neither is checked.
+ * Without tickets, resumption needs a session cache, which Node's server does not have.
+ */
+const ONE_FULL_HANDSHAKE = { secureOptions: constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_TICKET };
 
 export interface TlsPolicy extends Pick<TlsConfig, 'clientAuth' | 'verifiesClientHost' | 'handshakeTimeoutMs'> {
   /** Whether plaintext connections are accepted too (port unification). */
@@ -54,7 +57,7 @@ export function createTlsAcceptor(
   const hostContexts = new WeakMap<tls.SecureContextOptions, tls.SecureContext>();
   const server = tls.createServer({
     ...activeOptions,
-    ...NO_RENEGOTIATION,
+    ...ONE_FULL_HANDSHAKE,
     requestCert: rules.clientAuth !== 'none',
     // Node would reject silently; `rejectionReason` lets us log the client and the reason.
     rejectUnauthorized: false,
@@ -84,7 +87,7 @@ export function createTlsAcceptor(
   const startHandshake = (socket: net.Socket): void => {
     const { current } = keys;
     if (current !== activeOptions) {
-      server.setSecureContext({ ...current, ...NO_RENEGOTIATION });
+      server.setSecureContext({ ...current, ...ONE_FULL_HANDSHAKE });
       applyPartialTrustChain(server, current);
       activeOptions = current;
     }

@@ -1,9 +1,10 @@
 import { Buffer } from 'node:buffer';
+import { once } from 'node:events';
 import net from 'node:net';
 import tls from 'node:tls';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Connection, Listener } from '#00-introduction/world.js';
-import type { TlsPolicy } from '#security/tls/tls-acceptor.node.js';
+import type { TlsAcceptorOptions, TlsPolicy } from '#security/tls/tls-acceptor.node.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
 import { subjectOf } from '#security/tls/x500-name.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
@@ -25,7 +26,10 @@ afterEach(async () => {
 });
 
 /** Starts an echo server that prefixes each reply with the subject of the client's certificate. */
-async function listen(rules: Partial<TlsPolicy> = {}, keys = { current: { ...serverKeys, ca: authority.cert } }) {
+async function listen(
+  rules: Partial<TlsPolicy> = {},
+  keys: TlsAcceptorOptions['keys'] = { current: { ...serverKeys, ca: authority.cert } },
+) {
   const defaults: TlsPolicy = {
     clientAuth: 'need',
     verifiesClientHost: false,
@@ -107,6 +111,28 @@ describe('a TLS client', () => {
       socket.once('error', resolve).resume();
     });
     expect(String(outcome)).toContain('no renegotiation');
+  });
+
+  describe.each(['TLSv1.2', 'TLSv1.3'] as const)('that offers an earlier %s session', (maxVersion) => {
+    test.each([
+      ['the default keys', {}],
+      ['the keys for a host name', { servername: 'localhost' }],
+    ])('gets a full handshake with %s, also after a reload', async (_description, serverName) => {
+      const hostKeys = { ...authority.issue('CN=localhost'), ca: authority.cert };
+      const keys = { current: { ...serverKeys, ca: authority.cert }, forHost: () => hostKeys };
+      const { port } = await listen({}, keys);
+      const options = { port, host: '127.0.0.1', ...trustedClient, ...serverName, maxVersion };
+      for (let reloads = 0; reloads < 2; reloads++) {
+        const first = tls.connect(options);
+        const [session] = (await once(first, 'session')) as [Buffer];
+        const second = tls.connect({ ...options, session });
+        second.write('hello');
+        expect(String(await once(second, 'data'))).toBe('CN=w1,OU=payout,O=Example: hello');
+        expect(second.isSessionReused()).toBe(false);
+        for (const socket of [first, second]) socket.destroy();
+        keys.current = { ...keys.current };
+      }
+    });
   });
 
   test('can send and receive a message that spans many TLS records', async () => {
