@@ -168,7 +168,7 @@ export class AdminServer {
   /** The URL prefix of the commands. */
   private readonly root: string;
   private readonly http: HttpListener;
-  /** Sockets with a command in progress, which may take longer than the idle timeout. */
+  /** Sockets with a command or its download in progress. They are evicted last, and may outlast the idle timeout. */
   private readonly busy = new Set<Socket>();
 
   constructor(dependencies: AdminServerDependencies) {
@@ -176,6 +176,7 @@ export class AdminServer {
     this.dependencies = dependencies;
     this.root = config.adminCommandUrl;
     const limits = {
+      log,
       maxConnections: MAX_CONNECTIONS,
       idleTimeoutMs: config.adminIdleTimeoutMs,
       requestTimeoutMs: MAX_REQUEST_MS,
@@ -203,7 +204,7 @@ export class AdminServer {
     try {
       if (target === null) reply(response, 400);
       else if (request.method === 'TRACE') reply(response, 403);
-      else if (`${target.path}/`.startsWith(`${this.root}/`)) await this.serveCommandUrl(target, request, response);
+      else if (`${target.path}/`.startsWith(`${this.root}/`)) await this.serveCommandUrl(target, response);
       else if (target.path === '/ready') this.serveReadiness(response);
       else if (request.method === 'OPTIONS') reply(response, 200, DEFAULT_OPTIONS);
       else if (request.method !== 'GET' && request.method !== 'HEAD') reply(response, 404);
@@ -219,23 +220,20 @@ export class AdminServer {
   }
 
   /** Answers each method as a Java servlet does. */
-  private async serveCommandUrl(
-    { path, parameters }: RequestTarget,
-    request: IncomingMessage,
-    response: ServerResponse,
-  ): Promise<void> {
-    const { method } = request;
+  private async serveCommandUrl({ path, parameters }: RequestTarget, response: ServerResponse): Promise<void> {
+    const { method, socket } = response.req;
     const name = path.slice(this.root.length + 1);
     if (method === 'OPTIONS') reply(response, 200, SERVLET_OPTIONS);
     else if (method === 'PUT' || method === 'DELETE') reply(response, 405);
     else if (method !== 'GET' && method !== 'HEAD' && method !== 'POST') reply(response, 501);
     else if (name === '') reply(response, 200, {}, this.renderCommandLinks());
-    else await this.serveCommand(name, parameters, request, response);
+    else await this.serveCommand(name, parameters, response).finally(() => this.busy.delete(socket));
   }
 
   private async serveEnsemblePage(response: ServerResponse): Promise<void> {
     const members = await this.dependencies.view.members();
-    reply(response, 200, PAGE_HEADERS, renderEnsemblePage({ members, commandUrl: this.root }));
+    // Any number of evicted connections can have waited for the same result.
+    if (!response.destroyed) reply(response, 200, PAGE_HEADERS, renderEnsemblePage({ members, commandUrl: this.root }));
   }
 
   /** A read-only server is not ready: it rejects writes and is not part of a quorum. */
@@ -252,33 +250,18 @@ export class AdminServer {
     return forwarded?.[0]?.split(',', 1)[0]?.trim() ?? socket.remoteAddress ?? '';
   }
 
-  private async serveCommand(
-    name: string,
-    parameters: URLSearchParams,
-    request: IncomingMessage,
-    response: ServerResponse,
-  ): Promise<void> {
-    const { method = '', headers: requestHeaders, socket } = request;
-    const commandRequest = { method, parameters, authorization: requestHeaders.authorization ?? null, body: request };
-    const host = this.clientHostOf(request);
+  private async serveCommand(name: string, parameters: URLSearchParams, response: ServerResponse): Promise<void> {
+    const { commands, target } = this.dependencies;
+    const { method = '', socket } = response.req;
+    const { authorization = null } = response.req.headers;
+    const host = this.clientHostOf(response.req);
     // The caller chooses a forwarded address, so that alone proves nothing.
     const isLocal = [host, socket.remoteAddress ?? ''].every((each) => isLoopback(each.replace(/^::ffff:/, '')));
     this.busy.add(socket);
-    const {
-      command,
-      status = 200,
-      headers,
-      error = null,
-      fields,
-      file,
-    } = await runCommand(this.dependencies.commands, name, this.dependencies.target.server, {
-      ...commandRequest,
-      host,
-      isLocal,
-      certificate: certificateOf(socket),
-    }).finally(() => this.busy.delete(socket));
-    // The rest of the request body will not be read, so the connection cannot be reused.
-    if (!request.complete) response.shouldKeepAlive = false;
+    const caller = { host, isLocal, authorization, certificate: certificateOf(socket) };
+    const request = { ...caller, method, parameters, body: response.req };
+    const result = await runCommand(commands, name, target.server, request);
+    const { command, status = 200, headers, error = null, fields, file } = result;
     if (file) {
       response.writeHead(status, {
         ...headers,

@@ -30,7 +30,7 @@ export async function startMetricsServer(
 ): Promise<MetricsServer | null> {
   if (!usesPrometheus(config)) return null;
   const { metricsHttpHost, metricsHttpPort } = config;
-  const server = new MetricsServer(source);
+  const server = new MetricsServer(source, log);
   try {
     await server.listen(metricsHttpPort, metricsHttpHost);
   } catch (error) {
@@ -45,8 +45,8 @@ export async function startMetricsServer(
 }
 
 export class MetricsServer extends HttpListener {
-  constructor(source: AdminTarget) {
-    const limits = { maxConnections: MAX_CONNECTIONS, idleTimeoutMs: IDLE_TIMEOUT_MS };
+  constructor(source: AdminTarget, log: Log) {
+    const limits = { log, maxConnections: MAX_CONNECTIONS, idleTimeoutMs: IDLE_TIMEOUT_MS };
     super(({ url = '', method = '' }, response) => {
       const target = parseRequestTarget(url);
       const isMetrics = target?.path === '/metrics';

@@ -10,6 +10,7 @@ import { memoryMetrics } from '#26-monitoring/memory/memory-monitor.node.js';
 import { MetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
 import { formatPrometheus } from '#26-monitoring/prometheus/prometheus-format.js';
 import { freePort } from '#runtime/node/free-port.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { siteText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
@@ -83,7 +84,7 @@ test('every metric used by the dashboard and the alerts is exported by some memb
 test('a member without a leader exports election metrics but no tree metrics', async () => {
   const rest = await withoutServers(1, 2);
   await rest.simulation.runFor(1000);
-  const server = new MetricsServer(rest.member(3).peer ?? { server: null });
+  const server = new MetricsServer(rest.member(3).peer ?? { server: null }, SILENT_LOG);
   const port = await freePort();
   await server.listen(port, '127.0.0.1');
   onTestFinished(() => server.close());
@@ -102,14 +103,17 @@ describeWithPeers([peers.prometheus], 'Prometheus', () => {
     const targets: string[] = [];
     const servers: MetricsServer[] = [];
     for (const { id } of zoo.members) {
-      const server = new MetricsServer({
-        get server() {
-          return scraped.member(id).peer?.server ?? null;
+      const server = new MetricsServer(
+        {
+          get server() {
+            return scraped.member(id).peer?.server ?? null;
+          },
+          get metrics() {
+            return scraped.member(id).peer?.metrics;
+          },
         },
-        get metrics() {
-          return scraped.member(id).peer?.metrics;
-        },
-      });
+        SILENT_LOG,
+      );
       servers.push(server);
       const port = await freePort();
       await server.listen(port, '127.0.0.1');
