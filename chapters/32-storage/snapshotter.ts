@@ -43,7 +43,7 @@ interface SnapshotSource {
 }
 
 type Dependencies = Pick<World, 'clock' | 'disk' | 'log' | 'random'>;
-type WriteOptions = Pick<SnapshotSettings, 'throttle' | 'isPointInTime'> & { readonly prefix?: string };
+type WriteOptions = Pick<SnapshotSettings, 'throttle' | 'isPointInTime'> & { prefix?: string; check?: () => void };
 
 export class Snapshotter {
   /** The duration of each snapshot in milliseconds. */
@@ -140,9 +140,9 @@ export class Snapshotter {
     await this.inProgress;
   }
 
-  /** Takes a backup, which needs no log, and returns its path. */
-  takePointInTime(): Promise<string> {
-    return this.exclusively(() => this.writeThrottled({ isPointInTime: true }));
+  /** Takes a backup, which needs no log, and returns its path. `check` sees the state that it will hold, and can throw. */
+  takePointInTime(check: () => void = () => {}): Promise<string> {
+    return this.exclusively(() => this.writeThrottled({ isPointInTime: true, check }));
   }
 
   /** Lets the snapshot in progress finish at full speed, and then runs a task during which no other one begins. */
@@ -200,6 +200,7 @@ export class Snapshotter {
     const { clock, disk } = this.world;
     const { barrier, serializeLastProcessedZxid: lastZxid, snapshotCompression: compression = 'none' } = this.settings;
     while (barrier?.pending) await barrier.pending;
+    options.check?.();
     const startMs = clock.monotonicMs();
     const { lastProcessedZxid } = tree;
     // A snapshot with a prefix replaces the log, and any other builds on it.

@@ -9,6 +9,7 @@
 
 import { Buffer } from 'node:buffer';
 import type { DiskFile } from '#00-introduction/world.js';
+import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Identities } from '#03-acl/access-control.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
@@ -38,6 +39,9 @@ export interface AdminRequest {
   /** The caller's verified TLS client certificate, if any. */
   readonly certificate: Buffer | null;
   readonly body: AsyncIterable<Uint8Array>;
+  readonly identities?: Identities;
+  /** Called at the instant that a snapshot shows, or just before an upload replaces the tree. It throws to refuse. */
+  readonly authorize?: (upload?: DataTree) => void;
 }
 
 export interface CommandResponse {
@@ -78,10 +82,10 @@ export async function runCommand(
 ): Promise<CommandResponse & { readonly command: string }> {
   const command = commands.find(({ names }) => names.includes(name));
   if (!command) return { command: name, error: `Unknown command: ${name}` };
-  const run = server === null ? command.runWhenNotServing : () => command.run(server, request);
+  const run = server === null ? command.runWhenNotServing : command.run.bind(command, server);
   if (!run) return { command: name, error: NOT_SERVING };
-  const authError = server !== null && command.requiresAuth ? await checkAuthorization(server, request) : null;
-  if (authError !== null) return { command: name, ...authError };
+  const auth = server !== null && command.requiresAuth ? await checkAuthorization(server, request) : { identities: [] };
+  if (!('identities' in auth)) return { command: name, ...auth };
   const [primary] = command.names;
   if (command.method !== (request.method === 'HEAD' ? 'GET' : request.method)) {
     return {
@@ -91,17 +95,17 @@ export async function runCommand(
       error: `This command requires ${command.method}`,
     };
   }
-  return { command: primary, ...(await run(request)) };
+  return { command: primary, ...(await run({ ...request, ...auth })) };
 }
 
-/** Checked one at a time, because a different entry of the root's ACL may grant each. */
+/** Checked one at a time, because a different entry of an ACL may grant each. */
 const ALL_PERMS = [Perms.read, Perms.write, Perms.create, Perms.delete, Perms.admin];
 
-/** Returns an error response, or null if the caller has ALL permissions on the root node. */
+/** Returns an error response, or the caller's identities if they have ALL permissions on the root node. */
 async function checkAuthorization(
   server: ZooKeeperServer,
   { authorization, host, certificate: peerCertificate }: AdminRequest,
-): Promise<CommandResponse | null> {
+): Promise<CommandResponse | { readonly identities: Identities }> {
   if (authorization === null) return { status: 401, error: 'Auth info is missing for the command' };
   const [scheme = '', credentials, ...extra] = authorization.split(' ');
   const identities =
@@ -112,11 +116,10 @@ async function checkAuthorization(
           peerCertificate,
         });
   if (identities === null) return { status: 401, error: 'Not authenticated' };
-  return ownsRoot(server, identities) ? null : { status: 403, error: 'Not authorized' };
+  return owns(server, identities) ? { identities } : { status: 403, error: 'Not authorized' };
 }
 
-/** Whether the identities have ALL permissions on the root node. */
-export function ownsRoot({ access, tree }: ZooKeeperServer, identities: Identities): boolean {
-  const acl = tree.acls.list(tree.require('/').aclId);
-  return ALL_PERMS.every((perm) => access.permits(acl, perm, identities));
+/** Whether the identities have ALL permissions in an ACL, by default that of the root node. */
+export function owns({ access, tree }: ZooKeeperServer, ids: Identities, aclId = tree.require('/').aclId): boolean {
+  return ALL_PERMS.every((perm) => access.permits(tree.acls.list(aclId), perm, ids));
 }

@@ -28,7 +28,7 @@ type Settings = Pick<
 
 export interface Restorable {
   /** Replaces all data with the snapshot, and returns the zxid of the restored state. */
-  restore(snapshot: SnapshotFileName): Promise<Zxid>;
+  restore(snapshot: SnapshotFileName & { readonly authorize?: AdminRequest['authorize'] }): Promise<Zxid>;
   /** Set if a restore would be rejected, for example because this member is not the leader. */
   readonly restoreRejectionReason?: string | null;
 }
@@ -109,9 +109,9 @@ function rateLimited(clock: Clock, intervalMs: number, run: AdminCommand['run'])
 
 async function takeSnapshot(
   { database, world }: ZooKeeperServer,
-  { parameters }: AdminRequest,
+  { parameters, authorize }: AdminRequest,
 ): Promise<CommandResponse> {
-  const file = await world.disk.openAsync(await database.snapshotter.takePointInTime(), 'read');
+  const file = await world.disk.openAsync(await database.snapshotter.takePointInTime(authorize), 'read');
   const last = parseSnapshotName(file.path.slice(file.path.lastIndexOf('/') + 1))?.zxid ?? 0n;
   const headers = { last_zxid: `0x${hex(last)}`, snapshot_size: String(file.sizeBytes()) };
   if ((parameters.get('streaming') ?? 'true').toLowerCase() === 'true') return { headers, file };
@@ -121,13 +121,13 @@ async function takeSnapshot(
 
 const createRestoreHandler =
   (restorable: Restorable): AdminCommand['run'] =>
-  async ({ world, config }, { body }) => {
+  async ({ world, config }, { body, authorize }) => {
     const { disk, log } = world;
     const name = `${UNFINISHED_PREFIX}restore`;
     const path = `${config.dataDir}/${VERSION_DIR}/${name}`;
     try {
       const compression = await saveUpload(disk, path, body);
-      const last = await restorable.restore({ name, zxid: zxid(0n), compression });
+      const last = await restorable.restore({ name, zxid: zxid(0n), compression, authorize });
       log.info(`restore complete: replaced all data with an uploaded snapshot, last zxid is 0x${hex(last)}`);
       return { fields: { last_zxid: Number(last) } };
     } catch (error) {

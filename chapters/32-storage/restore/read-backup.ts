@@ -13,14 +13,14 @@ import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 /**
  * Reads the data that will replace that of `database`. The tree gets the highest zxid in the file or in the database's
  * log, because a server rejects clients that have seen a higher zxid than its own.
- * @param file a file of any name in the snapshot directory
+ * @param file a file of any name in the snapshot directory. Its `authorize` runs after the read, and throws to refuse
  * @throws {RecoveryError} (as a rejection) if the snapshot is corrupt
  * @throws {UploadError} (as a rejection) if this server could not serve it
  */
 export async function readBackup(
   { disk, log }: Pick<World, 'disk' | 'log'>,
   database: Pick<Database, 'settings' | 'lastAppendedZxid'>,
-  file: SnapshotFileName,
+  file: SnapshotFileName & { readonly authorize?: (tree: TreeAndSessions['tree']) => void },
 ): Promise<TreeAndSessions> {
   const data = await new DataFiles(disk, log, database.settings).loadAsync(file);
   const { digest, tree } = data;
@@ -33,6 +33,7 @@ export async function readBackup(
     );
   }
   lockNodesWithLostAcl(tree, log);
+  file.authorize?.(tree);
   // No log follows, so this state is the one that later transactions build on.
   if (tree.digest !== null) tree.digest.fuzzyUntilZxid = NO_ZXID;
   tree.lastProcessedZxid = highestZxid(data);
