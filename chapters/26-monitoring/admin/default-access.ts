@@ -16,9 +16,7 @@ const SENSITIVE_WORDS = ['cons', 'dump', 'wchc', 'wchp', 'envi', 'crst', 'srst',
 
 const NOT_LOCAL = 'This command is available only from localhost: set admin.enableServer=true to allow other hosts';
 const OPEN_ROOT = 'The ACL of / would let anyone run this command: restrict that ACL, or set admin.enableServer=true';
-const BEYOND_ACLS = new Error(
-  "The caller's permissions do not cover every znode: add them, or set admin.enableServer=true",
-);
+const BEYOND_ACLS = new Error('Some ACLs deny this to the caller: change them, or set admin.enableServer=true');
 
 /** @param whitelist the four-letter words that anyone can send to the client port */
 export function restrictByDefault(command: AdminCommand, whitelist: readonly string[]): AdminCommand {

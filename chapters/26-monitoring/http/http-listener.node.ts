@@ -1,5 +1,5 @@
 /**
- * An HTTP server that starts one request per turn of the event loop, and limits connections, idle time and unread
+ * An HTTP server that serves one request at a time and rests after each, and limits connections, idle time and unread
  * replies. An optional acceptor sees each socket first, which is how TLS and port unification are added.
  */
 import http from 'node:http';
@@ -34,7 +34,7 @@ export class HttpListener {
   private readonly sockets = new Set<net.Socket>();
   /** The admitted connections, least recently served first, each with the number of its requests that are waiting. */
   private readonly waiting = new Map<net.Socket, number>();
-  private lastTurn = Promise.resolve();
+  private nextTurn = Promise.resolve();
 
   /** Without an `acceptor`, every connection is served as plain HTTP. An acceptor limits the sockets that it holds. */
   constructor(
@@ -103,10 +103,10 @@ export class HttpListener {
     this.waiting.set(socket, (this.waiting.get(socket) ?? 0) + 1);
     // A response gets the socket once the previous reply has been sent.
     if (response.socket === null) await new Promise((resolve) => response.once('socket', resolve));
-    const nextTurn = (): Promise<void> => new Promise((resolve) => REAL_CLOCK.atEndOfTurn(resolve));
     const isProbe = PROBE_URL.test(response.req.url ?? '');
-    if (!isProbe) this.lastTurn = this.lastTurn.then(() => (socket.destroyed ? undefined : nextTurn()));
-    await (isProbe ? nextTurn() : this.lastTurn);
+    const turn = isProbe ? rest() : this.nextTurn;
+    if (!isProbe) this.nextTurn = turn.then(() => (socket.destroyed ? undefined : rest()));
+    await turn;
     if (socket.destroyed) return;
     // The largest reply does not count, so that a single one of any size can be read slowly.
     const [largest, ...others] = [...this.waiting.keys()].sort((a, b) => b.writableLength - a.writableLength);
@@ -121,4 +121,11 @@ export class HttpListener {
     if (!response.req.complete) response.shouldKeepAlive = false;
     handler(response.req, response);
   }
+}
+
+/** Waits for as long as the event loop's turn takes. A single turn is too little: it accepts only one connection. */
+async function rest(): Promise<void> {
+  const startMs = REAL_CLOCK.monotonicMs();
+  await new Promise<void>((resolve) => REAL_CLOCK.atEndOfTurn(resolve));
+  await new Promise<void>((resolve) => REAL_CLOCK.schedule(REAL_CLOCK.monotonicMs() - startMs, resolve));
 }

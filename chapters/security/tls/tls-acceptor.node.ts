@@ -20,10 +20,7 @@ import type { TlsKeys } from '#security/tls/tls-keys.node.js';
 
 const HANDSHAKE_BYTE = 0x16;
 const DEFAULT_MAX_HANDSHAKES = 256;
-/**
- * A renegotiation could swap an accepted certificate, and a resumed TLS session could outlive it. Neither is checked.
- * Without tickets, resumption needs a session cache, which Node's server does not have.
- */
+/** A renegotiation or a resumption would skip the certificate check. Node's server can resume only from a ticket. */
 const ONE_FULL_HANDSHAKE = { secureOptions: constants.SSL_OP_NO_RENEGOTIATION | constants.SSL_OP_NO_TICKET };
 
 export interface TlsPolicy extends Pick<TlsConfig, 'clientAuth' | 'verifiesClientHost' | 'handshakeTimeoutMs'> {
