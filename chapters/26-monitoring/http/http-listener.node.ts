@@ -5,7 +5,7 @@
 import http from 'node:http';
 import type net from 'node:net';
 import type { Log } from '#00-introduction/world.js';
-import { memoryLimits } from '#26-monitoring/memory/memory-limits.node.js';
+import { heapLimitBytes } from '#runtime/node/heap-limit.node.js';
 import { REAL_CLOCK } from '#runtime/node/real-clock.node.js';
 
 export interface HttpLimits {
@@ -27,7 +27,7 @@ export const DEFAULT_OPTIONS = { Allow: 'GET, HEAD, TRACE, OPTIONS' } as const;
 /** Health checks cost nothing, so they do not queue behind other connections. */
 const PROBE_URL = /^[\w/]*\/(ready|ruok)$/;
 const SLICE_BYTES = 1024;
-const MAX_UNREAD_BYTES = memoryLimits().heapBytes / 16;
+const MAX_UNREAD_BYTES = heapLimitBytes() / 16;
 
 export class HttpListener {
   private readonly http: http.Server;
