@@ -23,6 +23,10 @@ export interface RawConnection extends Disposable {
   receive(): Promise<Buffer>;
   /** Waits for the server to close the connection, then returns the bytes that `receive` has not consumed. */
   receiveRemaining(): Promise<Buffer>;
+  /** Discards everything that arrives from now on. */
+  discardInput(): void;
+  /** Stops reading as soon as more bytes arrive. Resolves then, or when the connection closes. */
+  stopReading(): Promise<void>;
   /** Resolves when either side closes the connection. */
   readonly closed: Promise<void>;
   /** Half-closes the connection. The server responds by closing its side. */
@@ -96,6 +100,20 @@ class SocketConnection implements RawConnection {
 
   receiveRemaining(): Promise<Buffer> {
     return this.waitFor('the connection to close', () => (this.isClosed ? this.received : null));
+  }
+
+  discardInput(): void {
+    this.socket.removeAllListeners('data');
+  }
+
+  stopReading(): Promise<void> {
+    const paused = new Promise<void>((resolve) => {
+      this.socket.once('data', () => {
+        this.socket.pause();
+        resolve();
+      });
+    });
+    return Promise.race([paused, this.closed]);
   }
 
   end(): void {

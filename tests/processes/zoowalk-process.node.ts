@@ -160,7 +160,9 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
   try {
     await new Promise<void>((resolve, reject) => {
       const timer = setTimeout(() => reject(new Error(`timeout after ${HANG_TIMEOUT_MS} ms`)), HANG_TIMEOUT_MS);
+      let isSettled = false;
       const settle = (error: Error | null): void => {
+        isSettled = true;
         clearTimeout(timer);
         if (error) reject(error);
         else resolve();
@@ -169,7 +171,7 @@ export async function startZoowalkProcess(options: ZoowalkProcessOptions = {}): 
         stream?.setEncoding('utf8').on('data', (text: string) => {
           output += text;
           for (const check of [...outputListeners]) check();
-          if (startedPattern.test(output)) settle(null);
+          if (!isSettled && startedPattern.test(output)) settle(null);
         });
       }
       child.once('error', settle);
