@@ -296,18 +296,17 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   }
 
   onReplied(request: Request, lastZxid: Zxid): void {
+    if (request.reservation) this.flow.replyBudget.release(request.reservation);
     this.stats.onReplied(request, lastZxid);
-    if (!request.reservation) return;
-    this.flow.replyBudget.release(request.reservation);
-    // One commit can release the reads of many connections, and each of those can set many watches.
-    this.cnxns.memory.update(this);
   }
 
   reserveOutput(bytes: number): () => void {
     this.flow.replyBudget.reservedBytes += bytes;
+    this.server.limits?.requestBudget.addUnlogged(bytes);
     this.pauseIfNeeded();
     return () => {
       this.flow.replyBudget.reservedBytes -= bytes;
+      this.server.limits?.requestBudget.addUnlogged(-bytes);
       this.resumeIfReady();
     };
   }
@@ -365,6 +364,11 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   /** Called when the socket has closed, whichever side closed it. */
   closed(error: Error | null = null): void {
+    if (this.flow.isWaitingForTurn) {
+      // Requests that arrived before the close still run, as they would have without the wait.
+      this.cnxns.timeShare.wait(() => this.closed(error));
+      return;
+    }
     // A load balancer's health check connects and then resets the connection.
     const isProbe = error !== null && this.session === null;
     if (!this.isClosing && !isProbe) this.server.stats.connectionsDropped++;

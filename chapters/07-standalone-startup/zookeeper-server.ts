@@ -12,13 +12,13 @@
 import type { Buffer } from 'node:buffer';
 import type { World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { TreeWatches } from '#02-watch/watch-manager.js';
 import type { AccessControl } from '#03-acl/access-control.js';
 import { BoundedAccessControl } from '#03-acl/bounded-access-control.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import type { ConnectRequest } from '#05-jute/records/proto.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import { BudgetedWatches } from '#07-standalone-startup/back-pressure/budgeted-watches.js';
 import { ClientLimits } from '#07-standalone-startup/back-pressure/client-limits.js';
 import { maxElementBytes, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import {
@@ -66,7 +66,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   /** Accepts client connections, and maps each session to its connection. */
   readonly cnxns: ServerCnxnFactory;
   readonly database: Database;
-  readonly watches = new TreeWatches();
+  readonly watches: BudgetedWatches;
   /** Checks a client's identities against a znode's access control list. */
   readonly access: AccessControl;
   readonly stats: ServerStats;
@@ -94,6 +94,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.serverId = serverId;
     this.cnxns = cnxns;
     this.database = database;
+    this.watches = new BudgetedWatches(database.tree, (cnxn) => cnxns.memory.update(cnxn as ServerCnxn));
     this.stats = cnxns.stats;
     this.maxElementBytes = maxElementBytes(config);
     this.access = new BoundedAccessControl(config);
@@ -255,7 +256,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   /** Watches end with their connection. The session stays open, and its client sets them again when it reconnects. */
   onClosed(cnxn: ServerCnxn): void {
     this.limits.requestBudget.release(cnxn);
-    this.watches.removeWatcher(cnxn);
+    this.cnxns.timeShare.run(this.cnxns.memory.removalOf(cnxn, this.watches));
   }
 
   // ----------------------------------------------------------------------------------------- requests

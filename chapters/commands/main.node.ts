@@ -11,6 +11,7 @@ import { serverCommand } from '#commands/server/server-command.node.js';
 import { cliCommand } from '#commands/shell/cli-command.node.js';
 import { isolateLookups } from '#runtime/dns/system-resolver.node.js';
 import { REAL_CLOCK } from '#runtime/node/real-clock.node.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
 import { rejectSwallowedFlags, rejoinProperties } from '#runtime/node/typed-commands.node.js';
 
 /**
@@ -58,9 +59,9 @@ function checkScriptFlags(command: Command): void {
 
 const MAX_LOG_FLUSH_MS = 5000;
 
-/** A server's last audit records must reach the log, but a reader that hangs must not keep the process alive. */
+/** A reader of the log that hangs must not keep a server alive. If that loses audit records, the exit code shows it. */
 function exitAfterLog(code: number): void {
-  REAL_CLOCK.schedule(MAX_LOG_FLUSH_MS, () => process.exit(code));
+  REAL_CLOCK.schedule(MAX_LOG_FLUSH_MS, () => process.exit(RealLog.hasAudited ? ExitCode.unexpectedError : code));
   exitAfterFlush(code);
 }
 

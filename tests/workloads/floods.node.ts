@@ -85,7 +85,7 @@ const aclOf = (bytes: number): ACL[] => [
   ...listOf(bytes, 58, (i) => ({ perms: 1, id: { scheme: 'digest', id: `${i}:`.padEnd(40, 'x') } })),
 ];
 
-const pathsOf = (bytes: number, random: SeededRandom): string[] => listOf(bytes, 104, () => pathOf(100, random));
+const pathsOf = (bytes: number, random: SeededRandom): string[] => listOf(bytes, 11, () => `/${nameOf(random)}`);
 
 const creation = (flags: number) => (bytes: number, random: SeededRandom) =>
   createRequest(`/e/${nameOf(random)}`, { data: Buffer.alloc(bytes), flags });

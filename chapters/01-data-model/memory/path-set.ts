@@ -6,46 +6,51 @@ import { PathMap } from '#01-data-model/path-map.js';
 
 const MAX_HASHED_CHARACTERS = 16_383;
 
+type Token = { readonly path: string };
+
 export class PathSet implements Set<string> {
   sizeBytes = 0;
-  /** A short path is its own key, and a long one has a token. */
-  private readonly paths = new Map<string | object, string>();
+  /** Whether something else keeps the same string in memory, so that it does not count here. */
+  isShared: (path: string) => boolean = () => false;
+  /** What each path counts for. A short path is its own key, and a long one has a token. */
+  private readonly sizes = new Map<string | Token, number>();
   /** Created for the first long path, because even an empty `PathMap` takes 8 KiB. */
-  private tokens: PathMap<object> | null = null;
+  private tokens: PathMap<Token> | null = null;
 
   constructor(paths: Iterable<string> = []) {
     for (const path of paths) this.add(path);
   }
 
   get size(): number {
-    return this.paths.size;
+    return this.sizes.size;
   }
 
   has(path: string): boolean {
-    return this.paths.has(this.tokens?.get(path) ?? path);
+    return this.sizes.has(this.tokens?.get(path) ?? path);
   }
 
   add(path: string): this {
     if (this.has(path)) return this;
-    if (path.length > MAX_HASHED_CHARACTERS) this.tokens = (this.tokens ?? new PathMap()).set(path, {});
-    this.paths.set(this.tokens?.get(path) ?? path, path);
-    this.sizeBytes += sizeBytesOf(path);
+    if (path.length > MAX_HASHED_CHARACTERS) this.tokens = (this.tokens ?? new PathMap<Token>()).set(path, { path });
+    const bytes = this.isShared(path) ? 0 : sizeBytesOf(path);
+    this.sizes.set(this.tokens?.get(path) ?? path, bytes);
+    this.sizeBytes += bytes;
     return this;
   }
 
   delete(path: string): boolean {
-    if (!this.paths.delete(this.tokens?.get(path) ?? path)) return false;
+    const key = this.tokens?.get(path) ?? path;
     this.tokens?.delete(path);
-    this.sizeBytes -= sizeBytesOf(path);
-    return true;
+    this.sizeBytes -= this.sizes.get(key) ?? 0;
+    return this.sizes.delete(key);
   }
 
   clear(): void {
     for (const path of this) this.delete(path);
   }
 
-  values(): SetIterator<string> {
-    return this.paths.values();
+  *values(): SetIterator<string> {
+    for (const key of this.sizes.keys()) yield typeof key === 'string' ? key : key.path;
   }
 
   keys(): SetIterator<string> {

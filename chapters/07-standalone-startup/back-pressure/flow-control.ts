@@ -12,7 +12,7 @@ import type { ClientLimits } from '#07-standalone-startup/back-pressure/client-l
 import { ReplyBudget } from '#07-standalone-startup/back-pressure/reply-budget.js';
 import type { RequestSender } from '#07-standalone-startup/back-pressure/request-budget.js';
 import type { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
-import type { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
+import { isBrief, type TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import { type CnxnOutput, PAUSE_ABOVE_BYTES } from '#07-standalone-startup/connection/cnxn-output.js';
 
 /** How much input is buffered for a slow reader before its socket is paused. */
@@ -28,13 +28,13 @@ interface ControlledCnxn extends RequestSender {
 
 export class FlowControl {
   isPaused = false;
+  isWaitingForTurn = false;
   readonly replyBudget = new ReplyBudget();
   private readonly cnxn: ControlledCnxn;
   private readonly connection: Connection;
   private readonly parser: RequestParser;
   private readonly limits: ClientLimits | null;
   private readonly timeShare: TimeShare;
-  private isWaitingForTurn = false;
   private chargedUntilMs = 0;
 
   constructor(
@@ -63,9 +63,8 @@ export class FlowControl {
 
   /** Whether the connection may read another frame now. If not, it resumes in a later turn. */
   keepsTurn(): boolean {
-    const takenMs = this.chargedUntilMs - this.cnxn.receivedMs;
-    const { unreadBytes } = this.parser;
-    if (unreadBytes === 0 || this.timeShare.admits(takenMs, unreadBytes)) return true;
+    const frameBytes = this.timeShare.isUsedUp ? this.parser.nextFrameBytes : null;
+    if (frameBytes === null || isBrief(this.chargedUntilMs - this.cnxn.receivedMs, frameBytes)) return true;
     this.isWaitingForTurn = true;
     this.timeShare.wait(() => {
       this.isWaitingForTurn = false;

@@ -8,8 +8,8 @@
  */
 import type { Address, World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
-import { PathSet } from '#01-data-model/memory/path-set.js';
-import type { TreeWatches, Watcher, WatchManager } from '#02-watch/watch-manager.js';
+import type { Watcher } from '#02-watch/watch-manager.js';
+import type { BudgetedWatches } from '#07-standalone-startup/back-pressure/budgeted-watches.js';
 import type { RequestChain } from '#12-request-processors/request-chain.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -22,8 +22,6 @@ const MAX_FOR_SESSIONS = 0.25;
 
 const NODE_BYTES = 140;
 const SESSION_BYTES = 400;
-const WATCH_BYTES = 80;
-const WATCHED_PATH_BYTES = 170;
 
 export interface MemoryHolder extends Watcher {
   readonly remote: Address;
@@ -38,7 +36,7 @@ export interface MemoryHolder extends Watcher {
 
 interface BudgetedServer {
   readonly tree: DataTree;
-  readonly watches: TreeWatches;
+  readonly watches: BudgetedWatches;
   readonly chain: Pick<RequestChain, 'sessions' | 'localSessions'>;
 }
 
@@ -49,6 +47,7 @@ export class MemoryBudget {
   private readonly log: World['log'];
   private readonly holders: () => readonly MemoryHolder[];
   private readonly referenceCounts = new Map<Uint8Array, number>();
+  private readonly removals = new Map<MemoryHolder, Generator<void>>();
   private usedBytes = 0;
   private isRefusingSessions = false;
 
@@ -60,12 +59,18 @@ export class MemoryBudget {
 
   /** Call after a connection has taken or released memory. This may close any connection, including that one. */
   update(holder: MemoryHolder): void {
-    const watches = this.server?.watches;
-    const watchBytes = watches ? watchBytesOf(watches.data, holder) + watchBytesOf(watches.children, holder) : 0;
     this.usedBytes -= holder.chargedBytes;
-    holder.chargedBytes = holder.isClosed ? 0 : holder.heldBytes + watchBytes;
+    holder.chargedBytes = (holder.isClosed ? 0 : holder.heldBytes) + (this.server?.watches.bytesOf(holder) ?? 0);
     this.usedBytes += holder.chargedBytes;
     if (!holder.isClosed) this.enforce();
+    else if (holder.chargedBytes > 0 && this.server) this.removalOf(holder, this.server.watches);
+  }
+
+  /** The steps that remove a closed connection's watches, which count until then. Over the budget, they are run early. */
+  removalOf(holder: MemoryHolder, watches: BudgetedWatches): Iterator<void> {
+    const removal = this.removals.get(holder) ?? this.removeWatches(holder, watches);
+    this.removals.set(holder, removal);
+    return removal;
   }
 
   /** Counts a chunk of output once, however many replies refer to it. */
@@ -92,23 +97,29 @@ export class MemoryBudget {
   }
 
   private enforce(): void {
-    while (this.usedBytes + this.watchTableBytes > this.limitBytes) {
-      const holders = this.holders().filter((holder) => !holder.isClosed);
-      if (holders.length === 0) return;
-      const largest = holders.reduce((a, b) => (totalBytesOf(b) > totalBytesOf(a) ? b : a));
-      this.log.warn(
-        `closing connection of ${formatAddress(largest.remote)}: connections hold more than the memory budget of ` +
-          `${Math.round(this.limitBytes / 0x10_0000)} MiB, and this one holds the most in watches, unread replies and unfinished requests. ${ADVICE}`,
-      );
-      largest.close();
-      // The socket reports that it has closed only after this turn.
-      this.server?.watches.removeWatcher(largest);
+    while (this.usedBytes + (this.server?.watches.tableBytes ?? 0) > this.limitBytes) {
+      const [removal] = this.removals.values();
+      if (removal) removal.next();
+      else if (!this.closeLargest()) return;
     }
   }
 
-  private get watchTableBytes(): number {
-    const watches = this.server?.watches;
-    return watches ? WATCHED_PATH_BYTES * (watches.data.pathCount + watches.children.pathCount) : 0;
+  private closeLargest(): boolean {
+    const holders = this.holders().filter((holder) => !holder.isClosed);
+    if (holders.length === 0) return false;
+    const largest = holders.reduce((a, b) => (totalBytesOf(b) > totalBytesOf(a) ? b : a));
+    this.log.warn(
+      `closing connection of ${formatAddress(largest.remote)}: connections hold more than the memory budget of ` +
+        `${Math.round(this.limitBytes / 0x10_0000)} MiB, and this one holds the most in watches, unread replies and unfinished requests. ${ADVICE}`,
+    );
+    largest.close();
+    return true;
+  }
+
+  private *removeWatches(holder: MemoryHolder, watches: BudgetedWatches): Generator<void> {
+    for (const _ of watches.removeInSlices(holder)) yield this.update(holder);
+    this.update(holder);
+    this.removals.delete(holder);
   }
 
   private get limitBytes(): number {
@@ -125,10 +136,3 @@ const totalBytesOf = ({ chargedBytes, output }: MemoryHolder): number => charged
 const sessionCountOf = ({ chain }: BudgetedServer): number => chain.sessions.count + (chain.localSessions?.count ?? 0);
 
 const treeBytesOf = (tree: DataTree): number => NODE_BYTES * tree.nodeCount + tree.pathCharacters;
-
-/** A learner's watch manager may lack `pathsOf`, or use a plain `Set`. Its watches are then not counted. */
-function watchBytesOf(manager: Partial<WatchManager>, watcher: Watcher): number {
-  const paths = manager.pathsOf?.(watcher);
-  // The table of watched paths may have its own copy of each.
-  return paths instanceof PathSet ? WATCH_BYTES * paths.size + 2 * paths.sizeBytes : 0;
-}

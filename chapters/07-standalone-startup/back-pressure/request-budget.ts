@@ -30,6 +30,7 @@ export class RequestBudget {
   /** The large requests that have been admitted and are still arriving. */
   private readonly reservations = new Map<RequestSender, { sizeBytes: number; readonly timer: Timer }>();
   private reservedBytes = 0;
+  private unloggedBytes = 0;
   private hasRefused = false;
 
   /** @param onRoom called when a reservation has ended, which no completed batch would announce */
@@ -42,7 +43,7 @@ export class RequestBudget {
   admits(sender: RequestSender, frameBytes: number): boolean {
     const roomBytes = (this.isLogBehind ? CATCH_UP_BUDGET_BYTES : REQUEST_BUDGET_BYTES) - this.inProcess.sizeBytes;
     if (frameBytes <= MAX_SMALL_REQUEST_BYTES) return roomBytes > 0 || sender.outstanding === 0;
-    if (roomBytes > this.reservedBytes || this.reservations.has(sender)) return true;
+    if (roomBytes - this.unloggedBytes > (this.reservations.has(sender) ? 0 : this.reservedBytes)) return true;
     this.hasRefused = true;
     return false;
   }
@@ -62,12 +63,22 @@ export class RequestBudget {
     this.reservations.delete(sender);
   }
 
+  /** Audit records that wait for the log's reader take the room of large requests, which can cause many more. */
+  addUnlogged(bytes: number): void {
+    this.unloggedBytes += bytes;
+    if (bytes < 0) this.announceRoom();
+  }
+
   private free(sender: RequestSender): void {
     const reservation = this.reservations.get(sender);
     if (reservation === undefined) return;
     reservation.timer.cancel();
     this.reservedBytes -= reservation.sizeBytes;
     reservation.sizeBytes = 0;
+    this.announceRoom();
+  }
+
+  private announceRoom(): void {
     if (this.hasRefused) this.clock.atEndOfTurn(this.onRoom);
     this.hasRefused = false;
   }

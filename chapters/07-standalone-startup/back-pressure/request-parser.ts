@@ -34,9 +34,12 @@ export class RequestParser {
     return this.parser.bufferedBytes;
   }
 
-  /** Between `push` and `saveRemainder`: the input that `next` has not passed yet. */
-  get unreadBytes(): number {
-    return this.limit - this.position;
+  /** Between `push` and `saveRemainder`: the length of the next frame, or null unless all of it has arrived. */
+  get nextFrameBytes(): number | null {
+    const arrivedBytes = this.limit - this.position - LENGTH_BYTES;
+    if (arrivedBytes < 0) return null;
+    const frameBytes = this.parser.buffer.readInt32BE(this.position);
+    return frameBytes <= arrivedBytes ? frameBytes : null;
   }
 
   get isWaitingForRoom(): boolean {
@@ -52,7 +55,7 @@ export class RequestParser {
   /** @throws {FrameLengthError} */
   next(): boolean {
     const { parser, budget, sender } = this;
-    const hasPrefix = this.unreadBytes >= LENGTH_BYTES;
+    const hasPrefix = this.limit - this.position >= LENGTH_BYTES;
     const frameBytes = hasPrefix ? parser.buffer.readInt32BE(this.position) : 0;
     this.refusedBytes = hasPrefix && budget !== null && !budget.admits(sender, frameBytes) ? frameBytes : null;
     if (this.refusedBytes !== null) return false;
@@ -72,7 +75,7 @@ export class RequestParser {
 
   saveRemainder(): void {
     const { buffer } = this.parser;
-    const isMostlyRead = this.position > 0 && 4 * this.unreadBytes < buffer.length;
+    const isMostlyRead = this.position > 0 && 4 * (this.limit - this.position) < buffer.length;
     if (isMostlyRead && buffer.length > MAX_OVERSIZED_BUFFER_BYTES) {
       this.parser = new FrameParser(this.maxFrameBytes);
       this.parser.push(buffer.subarray(this.position, this.limit));

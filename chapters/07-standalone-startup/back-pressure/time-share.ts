@@ -2,14 +2,14 @@
  * Zoowalk only: shares the server's one thread between its connections. Apache's server has a pool of them.
  *
  * Once requests have taken `TURN_MS`, the turn is used up. Until the event loop has run its timers and polled every socket
- * again, a connection gets only a moment for a short input, such as a ping. The others wait here, and go on in FIFO order.
+ * again, a connection gets only a moment for short requests, such as pings. The others wait here, and go on in FIFO order.
  */
 import type { Clock } from '#00-introduction/world.js';
 import { Fifo } from '#runtime/fifo.js';
 
 const TURN_MS = 20;
 const MOMENT_MS = 1;
-const MAX_SHORT_INPUT_BYTES = 0x1000;
+const MAX_SHORT_FRAME_BYTES = 0x1000;
 
 export class TimeShare {
   isUsedUp = false;
@@ -33,9 +33,15 @@ export class TimeShare {
     return nowMs;
   }
 
-  /** Whether a connection that has just taken `takenMs` may go on with its input. */
-  admits(takenMs: number, inputBytes: number): boolean {
-    return !this.isUsedUp || (takenMs < MOMENT_MS && inputBytes <= MAX_SHORT_INPUT_BYTES);
+  /** Runs a long job, as many steps in each turn as there is time for. */
+  run(steps: Iterator<void>): void {
+    while (!this.isUsedUp) {
+      const startMs = this.clock.monotonicMs();
+      const { done } = steps.next();
+      this.chargeSince(startMs);
+      if (done) return;
+    }
+    this.wait(() => this.run(steps));
   }
 
   /** Queues work for a later turn. Call it only while this one is used up. */
@@ -49,3 +55,7 @@ export class TimeShare {
     while (!this.isUsedUp && this.waiting.length > 0) this.waiting.shift()?.();
   }
 }
+
+/** Whether a connection that has just taken `takenMs` may read a frame although the turn is used up. */
+export const isBrief = (takenMs: number, frameBytes: number): boolean =>
+  takenMs < MOMENT_MS && frameBytes <= MAX_SHORT_FRAME_BYTES;

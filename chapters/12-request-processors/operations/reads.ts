@@ -8,7 +8,6 @@ import {
   ErrorResponse,
   ExistsRequest,
   GetACLRequest,
-  GetACLResponse,
   GetAllChildrenNumberRequest,
   GetAllChildrenNumberResponse,
   GetChildren2Request,
@@ -31,6 +30,7 @@ import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ClientContext, ReadOperation } from '#12-request-processors/operations/operation.js';
 import type { ReplicaState } from '#12-request-processors/operations/replica-state.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
+import { writeAcl } from '#12-request-processors/replies/acl-reply.js';
 import { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
 import { childListBytes } from '#12-request-processors/replies/reply-size.js';
 
@@ -96,13 +96,11 @@ export const getAcl: ReadOperation<GetACLRequest> = {
   kind: 'read',
   opcode: OpCode.getACL,
   decode: GetACLRequest.read,
-  writeReply({ tree, access }, request, reply, { identities }) {
+  writeReply({ tree, statCache, access }, request, reply, { identities }) {
     const node = tree.require(requirePath(request.path));
     access.check(tree.acl(node), Perms.read | Perms.admin, identities);
-    GetACLResponse.write(reply, {
-      acl: [...access.redactFor(tree.effectiveAcl(node), identities)],
-      stat: tree.stat(node),
-    });
+    writeAcl(reply, tree.effectiveAcl(node), access, identities);
+    statCache.write(reply, node);
   },
 };
 

@@ -41,6 +41,8 @@ export interface RealLogOptions {
 }
 
 export class RealLog implements Log {
+  /** Whether this process has logged an audit record. */
+  static hasAudited = false;
   private readonly minLevel: number;
   private readonly isJson: boolean;
   private readonly write: (entry: string) => void;
@@ -76,6 +78,7 @@ export class RealLog implements Log {
   }
 
   audit(event: AuditEvent): void {
+    RealLog.hasAudited = true;
     if (this.drops('audit')) return;
     const eventWithUser = { ...event, user: event.user ?? processUserName() };
     if (this.isJson) this.writeJson('audit', eventWithUser);
