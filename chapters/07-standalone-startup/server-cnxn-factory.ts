@@ -55,8 +55,7 @@ export class ServerCnxnFactory implements CnxnRegistry {
   private readonly bySession = new ChurnMap<SessionId, ServerCnxn>();
   /** Each session's request order, which outlives its connections. */
   private readonly sessionQueues = new WeakMap<Session, ServerCnxn['order']>();
-  /** The longest paused first. */
-  private readonly pausedCnxns = new Set<ServerCnxn>();
+  private pausedCnxns = new Set<ServerCnxn>();
   readonly outputPool = new OutputPool();
   readonly memory: MemoryBudget;
   readonly timeShare: TimeShare;
@@ -225,8 +224,8 @@ export class ServerCnxnFactory implements CnxnRegistry {
 
   /** Marks a connection as having output for the next `flush`. */
   scheduleFlush(cnxn: ServerCnxn): void {
-    const { unflushed } = this;
-    if (unflushed.length === 0 || unflushed[unflushed.length - 1] !== cnxn) unflushed.push(cnxn);
+    if (!cnxn.output.isFlushScheduled) this.unflushed.push(cnxn);
+    cnxn.output.isFlushScheduled = true;
   }
 
   flush(): void {
@@ -237,17 +236,15 @@ export class ServerCnxnFactory implements CnxnRegistry {
   }
 
   onPaused(cnxn: ServerCnxn): void {
-    this.pausedCnxns.delete(cnxn);
     this.pausedCnxns.add(cnxn);
   }
 
   /** Resumes the paused connections that are ready. Called when the server completes a batch. */
   resumePaused(): void {
     if (this.pausedCnxns.size === 0) return;
-    for (const cnxn of [...this.pausedCnxns]) {
-      cnxn.resumeIfReady();
-      if (cnxn.isReading) this.pausedCnxns.delete(cnxn);
-    }
+    const paused = this.pausedCnxns;
+    this.pausedCnxns = new Set();
+    for (const cnxn of paused) if (!cnxn.resumeIfReady()) this.pausedCnxns.add(cnxn);
   }
 
   private accept(connection: Connection): void {

@@ -233,10 +233,13 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     if (!this.isClosing && this.flow.tryPause()) this.cnxns.onPaused(this);
   }
 
-  resumeIfReady(): void {
-    if (!this.flow.isPaused || this.isClosing || !this.flow.tryResume()) return;
+  /** @returns false if the connection is still paused */
+  resumeIfReady(): boolean {
+    if (!this.flow.isPaused || this.isClosing) return true;
+    if (!this.flow.tryResume()) return false;
     // Process the frames that were buffered during the pause.
     if (this.parser.bufferedBytes > 0) this.data(NO_BYTES);
+    return true;
   }
 
   // ---------------------------------------------------------------------------------------- handshake

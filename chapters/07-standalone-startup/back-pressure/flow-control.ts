@@ -35,6 +35,8 @@ export class FlowControl {
   private readonly parser: RequestParser;
   private readonly limits: ClientLimits | null;
   private readonly timeShare: TimeShare;
+  /** The rest of an interrupted chunk is read even if the server is overloaded, as it would have been at once. */
+  private isTurnDue = false;
   private chargedUntilMs = 0;
 
   constructor(
@@ -68,7 +70,9 @@ export class FlowControl {
     this.isWaitingForTurn = true;
     this.timeShare.wait(() => {
       this.isWaitingForTurn = false;
+      this.isTurnDue = true;
       this.cnxn.resumeIfReady();
+      this.isTurnDue = false;
     });
     return false;
   }
@@ -85,7 +89,7 @@ export class FlowControl {
 
   /** @returns false if there is still a reason to pause */
   tryResume(): boolean {
-    if (this.mustPause()) return false;
+    if (this.isTurnDue ? this.isFull : this.mustPause()) return false;
     this.isPaused = false;
     this.connection.resume();
     return true;

@@ -20,6 +20,8 @@ const USABLE_HEAP = 0.8;
 const MIN_BUDGET = 0.1;
 const MAX_FOR_SESSIONS = 0.25;
 
+/** Output leaves garbage behind, which V8 is slow to collect because it is outside the heap. */
+const CHUNK_FACTOR = 1.5;
 const NODE_BYTES = 140;
 const SESSION_BYTES = 400;
 
@@ -76,14 +78,14 @@ export class MemoryBudget {
   /** Counts a chunk of output once, however many replies refer to it. */
   retain(chunk: Uint8Array): void {
     const count = this.referenceCounts.get(chunk) ?? 0;
-    if (count === 0) this.usedBytes += chunk.length;
+    if (count === 0) this.usedBytes += CHUNK_FACTOR * chunk.length;
     this.referenceCounts.set(chunk, count + 1);
   }
 
   release(chunk: Uint8Array): void {
     const count = this.referenceCounts.get(chunk) as number;
     if (count > 1) this.referenceCounts.set(chunk, count - 1);
-    else if (this.referenceCounts.delete(chunk)) this.usedBytes -= chunk.length;
+    else if (this.referenceCounts.delete(chunk)) this.usedBytes -= CHUNK_FACTOR * chunk.length;
   }
 
   /** A session outlives its connection, so closing one would free nothing. */

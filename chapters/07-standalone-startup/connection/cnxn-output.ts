@@ -20,6 +20,7 @@ export class CnxnOutput {
   /** The archive's `position` and `lengthBytes` at the start of the current frame. */
   frameStart = 0;
   private lengthBeforeFrameBytes = 0;
+  isFlushScheduled = false;
   private readonly connection: Connection;
   private readonly pool: OutputPool;
   private readonly memory: MemoryBudget;
@@ -85,6 +86,7 @@ export class CnxnOutput {
 
   /** Writes the buffered output to the socket or the send queue. */
   flush(isClosing: boolean): void {
+    this.isFlushScheduled = false;
     const archive = this.buffered;
     if (archive === null) return;
     const isBlocked = this.unsentBytes > 0;

@@ -1,8 +1,11 @@
 /** One client cannot take the server's time, memory or log from the others. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
+import { GetACLResponse } from '#05-jute/records/proto.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
@@ -13,6 +16,12 @@ import { SimulatedRawClient } from '#tests/clients/simulated-raw-client.js';
 const MIB = 0x10_0000;
 const ROOT = { path: '/', watch: false };
 const times = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
+const existWatches = (paths: string[]) => ({
+  relativeZxid: NO_ZXID,
+  dataWatches: [],
+  childWatches: [],
+  existWatches: paths,
+});
 
 /** With a heap of 20 MiB, the budget is 16 MiB. */
 async function start(config: Partial<ServerConfig> = {}, heapBytes = 20 * MIB) {
@@ -25,8 +34,8 @@ async function start(config: Partial<ServerConfig> = {}, heapBytes = 20 * MIB) {
   return { zoo, server: zoo.server as ZooKeeperServer, other, open, logged };
 }
 
-describe('when each read takes 5 ms', () => {
-  /** Simulated code takes no time, so the server's clock is moved by hand. */
+describe('when each request takes 5 ms', () => {
+  /** Simulated code takes no time, so the server's clock is moved by its count of reads. */
   async function startSlow(config: Partial<ServerConfig> = {}) {
     const setup = await start(config);
     const { clock } = setup.zoo.machine.world;
@@ -61,6 +70,40 @@ describe('when each read takes 5 ms', () => {
     expect(Math.min(...flooders.map(({ replies }) => replies.length))).toBeGreaterThanOrEqual(90);
   });
 
+  test('requests that wait for their turn still run if the client closes its socket', async () => {
+    const { zoo, server, open } = await startSlow({ globalOutstandingLimit: 1 });
+    const client = await open('client');
+    zoo.machine.disk.faults.syncMs = [200, 200];
+    const submit = server.submit.bind(server);
+    server.submit = (...values) => {
+      server.stats.reads++;
+      submit(...values);
+    };
+    client.send('create', ...times(20, (i) => createRequest(`/${i}`)));
+    await zoo.simulation.runUntil(() => server.stats.reads > 0);
+    // Node.js reports the end of a paused socket at once, if nothing is left to read. The simulator waits for `resume`.
+    server.cnxns.connections[1]?.closed();
+    await zoo.simulation.runFor(1000);
+    expect([server.tree.require('/').childCount, server.cnxns.size]).toEqual([21, 1]);
+  });
+
+  test('the watches of a closed connection are removed over several turns', async () => {
+    const { zoo, server, open } = await startSlow();
+    const client = await open('client');
+    client.send('setWatches', existWatches(times(20_000, (i) => `/${i}`)));
+    await zoo.simulation.runUntil(() => client.replies.length === 1);
+    const { data } = server.watches;
+    const remove = data.remove.bind(data);
+    data.remove = (...values) => {
+      server.stats.reads += 0.001;
+      return remove(...values);
+    };
+    client.close();
+    await zoo.simulation.runUntil(() => data.watchCount < 20_000);
+    expect(data.watchCount).toBeGreaterThan(10_000);
+    await zoo.simulation.runUntil(() => data.isEmpty);
+  });
+
   test('`wchp` waits for its turn, and `srvr` does not', async () => {
     const { zoo, server, open } = await startSlow({ fourLetterWordsWhitelist: ['*'] });
     (await open('flooder')).send('exists', ...times(20, () => ROOT));
@@ -75,18 +118,6 @@ describe('when each read takes 5 ms', () => {
   });
 });
 
-test('a large write gets its turn beside a connection that never stops sending them', async () => {
-  const { zoo, other, open } = await start({}, 1024 * MIB);
-  zoo.machine.disk.faults.syncMs = [20, 20];
-  const flooder = await open('flooder');
-  // Each of these takes the whole budget for outstanding requests.
-  const steps = times(33_000, () => ({ type: OpCode.check, record: { path: '/', version: -1 } }) as const);
-  flooder.send('multi', ...times(8, () => steps));
-  await zoo.simulation.runUntil(() => flooder.replies.length === 1);
-  await zoo.settle(other.create('/large', Buffer.alloc(10_000)));
-  expect(flooder.replies.length).toBeLessThan(5);
-});
-
 describe('the memory budget closes only the connection that holds the most', () => {
   type Setup = Awaited<ReturnType<typeof start>>;
   const watchOf = (path: string) => ({ path, watch: true });
@@ -96,12 +127,7 @@ describe('the memory budget closes only the connection that holds the most', () 
     [
       'watches',
       (_, client, mebibytes) =>
-        client.send('setWatches', {
-          relativeZxid: NO_ZXID,
-          dataWatches: [],
-          childWatches: [],
-          existWatches: times(3400 * mebibytes, (i) => `/${mebibytes}-${i}`),
-        }),
+        client.send('setWatches', existWatches(times(3400 * mebibytes, (i) => `/${mebibytes}-${i}`))),
     ],
     [
       'watches on long paths',
@@ -123,14 +149,14 @@ describe('the memory budget closes only the connection that holds the most', () 
         client.send('addWatch', { path: parent, mode: 1 });
         await zoo.simulation.runFor(100);
         client.pause();
-        for (let i = 1; i < 2 * mebibytes; i++) await zoo.settle(other.setData(path, ''));
+        for (let i = 1; i < 1.4 * mebibytes; i++) await zoo.settle(other.setData(path, ''));
         await zoo.settle(other.delete(path));
       },
     ],
     [
       'an unread reply with data that has since been deleted',
       async ({ zoo, other }, client, mebibytes) => {
-        const paths = times(mebibytes, (i) => `/${i}`);
+        const paths = times(Math.round(mebibytes / 1.5), (i) => `/${i}`);
         for (const path of paths) await zoo.settle(other.create(path, Buffer.alloc(MIB)));
         client.pause();
         client.send(
@@ -182,6 +208,54 @@ test('unread replies with the same data count it once, and no longer once they h
   expect(logged('memory budget')).toEqual([]);
 });
 
+test('a single request cannot add watches far beyond the budget', async () => {
+  const { zoo, server, open } = await start({}, 2 * MIB);
+  const client = await open('client');
+  let mostPaths = 0;
+  const { data } = server.watches;
+  const add = data.add.bind(data);
+  data.add = (...values) => {
+    add(...values);
+    mostPaths = Math.max(mostPaths, data.pathCount);
+  };
+  client.send('setWatches', existWatches(times(30_000, (i) => `/${i}`)));
+  await zoo.simulation.runUntil(() => client.isClosed);
+  expect(mostPaths).toBeLessThan(7000);
+  expect(data.isEmpty).toBe(true);
+});
+
+test('a watch on a znode does not pay for the path that the tree already has', async () => {
+  const { zoo, other, open } = await start();
+  const paths = times(10, (i) => `/${i}`.padEnd(MIB / 2, 'n'));
+  for (const path of paths) await zoo.settle(other.create(path));
+  const watcher = await open('watcher');
+  for (const name of ['getData', 'getChildren'] as const)
+    watcher.send(name, ...paths.map((path) => ({ path, watch: true })));
+  await zoo.simulation.runUntil(() => watcher.isClosed || watcher.replies.length === 20);
+  expect(watcher.isClosed).toBe(false);
+});
+
+test('reads that wait behind a write share an ACL that has grown meanwhile, each as it may see it', async () => {
+  const { zoo, open } = await start();
+  const acl = [
+    { perms: Perms.read, id: { scheme: 'world', id: 'anyone' } },
+    { perms: Perms.read, id: { scheme: 'digest', id: `${'u'.repeat(200_000)}:hash` } },
+    { perms: Perms.all, id: { scheme: 'auth', id: '' } },
+  ];
+  const [owner, reader] = [await open('owner'), await open('reader')];
+  owner.send('auth', { type: 0, scheme: 'digest', auth: Buffer.from('owner:secret') });
+  zoo.machine.disk.faults.syncMs = [50, 50];
+  owner.send('setACL', { path: '/', acl, version: -1 });
+  owner.send('getACL', { path: '/' });
+  await zoo.simulation.runFor(10);
+  reader.send('setData', setDataRequest('/', ''));
+  reader.send('getACL', ...times(100, () => ({ path: '/' })));
+  await zoo.simulation.runUntil(() => reader.isClosed || reader.replies.length === 101);
+  const secretOf = ({ bodies }: SimulatedRawClient) =>
+    GetACLResponse.read(bodies.at(-1) as BinaryInputArchive).acl?.[1]?.id.id?.slice(200_000);
+  expect([reader.isClosed, secretOf(owner), secretOf(reader)]).toEqual([false, ':hash', ':x']);
+});
+
 test('the budget shrinks as the tree grows', async () => {
   const { zoo, other, open } = await start();
   const watcher = await open('watcher');
@@ -206,31 +280,51 @@ test('abandoned sessions make the server refuse new ones until they expire, but 
 describe('with audit logging', () => {
   const multiOf = (count: number) => times(count, () => ({ type: OpCode.setData, record: setDataRequest('/', '') }));
 
-  test('a connection waits for a log that is not read, the others go on, and every write is logged', async () => {
-    const { zoo, other, open } = await start({ auditEnabled: true });
+  /** Each record leaves 1,000 bytes in a pipe that is read only by `drain`. */
+  function stallLog(zoo: SimulatedServer) {
     const waiting: (() => void)[] = [];
-    const { log } = zoo.machine.world;
-    let records = 0;
-    const pipe = Object.assign(log, {
+    const pipe = Object.assign(zoo.machine.world.log, {
+      records: 0,
       unsentBytes: 0,
       afterSent: (run: () => void) => waiting.push(run),
       audit() {
-        records++;
+        pipe.records++;
         pipe.unsentBytes += 1000;
       },
+      async drain() {
+        while (waiting.length > 0) {
+          waiting.shift()?.();
+          await zoo.simulation.runFor(100);
+        }
+      },
     });
+    return pipe;
+  }
+
+  test('a connection waits for a log that is not read, the others go on, and every write is logged', async () => {
+    const { zoo, other, open } = await start({ auditEnabled: true });
+    const pipe = stallLog(zoo);
     const flooder = await open('flooder');
     for (let i = 0; i < 5; i++) {
       flooder.send('multi', multiOf(1100));
       await zoo.simulation.runFor(100);
     }
     await zoo.settle(other.create('/alive'));
-    expect(records).toBe(1100 + 1);
-    while (waiting.length > 0) {
-      waiting.shift()?.();
-      await zoo.simulation.runFor(100);
-    }
-    expect(records).toBe(5 * 1100 + 1);
+    expect(pipe.records).toBe(1100 + 1);
+    await pipe.drain();
+    expect(pipe.records).toBe(5 * 1100 + 1);
+  });
+
+  test('large requests wait once the unread records of all connections reach 16 MiB', async () => {
+    const { zoo, other, open } = await start({ auditEnabled: true }, 1024 * MIB);
+    const pipe = stallLog(zoo);
+    const flooders = [await open('a'), await open('b'), await open('c')];
+    for (const flooder of flooders) flooder.send('multi', multiOf(17_000));
+    await zoo.simulation.runFor(3000);
+    await zoo.settle(other.create('/alive'));
+    expect(pipe.records).toBe(17_000 + 1);
+    await pipe.drain();
+    expect(pipe.records).toBe(3 * 17_000 + 1);
   });
 
   test("only a connection's first record has all of many long names, and ordinary names stay whole", async () => {

@@ -41,7 +41,7 @@ async function logAfter(multis: number): Promise<string> {
 
 const recordsIn = (log: string): number => log.split('operation=setData').length - 1;
 
-// There, a write to a pipe blocks, and a signal ends the process at once.
+// On Windows, a write to a pipe blocks, and a signal ends the process at once.
 test.skipIf(isWindows)('a server that shuts down first writes its waiting records', async () => {
   const log = await logAfter(2);
   expect(recordsIn(log)).toBe(2 * STEPS);
