@@ -187,8 +187,9 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     } catch (error) {
       this.handleReadError(error);
     }
+    // A flush updates the memory budget too.
+    if (!this.output.isFlushScheduled) this.cnxns.memory.update(this);
     this.server.flushReplies();
-    this.cnxns.memory.update(this);
   }
 
   private canReadFrame(): boolean {
@@ -207,7 +208,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     const { xid, type } = RequestHeader.read(this.input);
     const isAnswered = this.auth.intercept(xid, type, this.input);
     if (!isAnswered) this.server.submit(this, this.session, xid, type, this.input, end - start);
-    this.flow.chargeTime();
+    this.flow.chargeTime(type);
     // Reads that wait behind a write reserve room for their replies, and can use it up in the middle of a chunk.
     if (this.flow.isFullyReserved) this.pauseIfNeeded();
   }

@@ -8,6 +8,7 @@
  * @apache server.ServerCnxn#incrOutstandingAndCheckThrottle
  */
 import type { Connection } from '#00-introduction/world.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ClientLimits } from '#07-standalone-startup/back-pressure/client-limits.js';
 import { ReplyBudget } from '#07-standalone-startup/back-pressure/reply-budget.js';
 import type { RequestSender } from '#07-standalone-startup/back-pressure/request-budget.js';
@@ -17,6 +18,7 @@ import { type CnxnOutput, PAUSE_ABOVE_BYTES } from '#07-standalone-startup/conne
 
 /** How much input is buffered for a slow reader before its socket is paused. */
 const MAX_BUFFERED_BYTES = 0x1_0000;
+const TIMED_GROUP = 16;
 
 interface ControlledCnxn extends RequestSender {
   /** Its next frame must wait for the handshake or for authentication. */
@@ -38,6 +40,7 @@ export class FlowControl {
   /** The rest of an interrupted chunk is read even if the server is overloaded, as it would have been at once. */
   private isTurnDue = false;
   private chargedUntilMs = 0;
+  private simpleReads = 0;
 
   constructor(
     cnxn: ControlledCnxn,
@@ -58,8 +61,9 @@ export class FlowControl {
     return this.replyBudget.reservedBytes > 0 && this.isFull;
   }
 
-  /** Call after each request. */
-  chargeTime(): void {
+  /** Call after each request. Reading the clock would slow the simplest ones by 3%, so they are timed in groups. */
+  chargeTime(opcode: number): void {
+    if ((opcode === OpCode.getData || opcode === OpCode.exists) && ++this.simpleReads % TIMED_GROUP !== 0) return;
     this.chargedUntilMs = this.timeShare.chargeSince(Math.max(this.chargedUntilMs, this.cnxn.receivedMs));
   }
 

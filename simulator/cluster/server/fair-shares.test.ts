@@ -47,22 +47,28 @@ describe('when each request takes 5 ms', () => {
     return setup;
   }
 
-  test('a ping does not wait for a flood, whose replies all arrive in order', async () => {
-    const { zoo, server, open } = await startSlow();
-    const [flooder, pinger] = [await open('flooder'), await open('pinger')];
-    flooder.send('exists', ...times(200, () => ROOT));
-    await zoo.simulation.runUntil(() => server.stats.reads > 0);
-    pinger.send('ping', null);
-    await zoo.simulation.runUntil(() => pinger.replies.length === 1);
-    expect(server.stats.reads).toBeLessThan(12);
-    await zoo.simulation.runUntil(() => flooder.replies.length === 200);
-    expect(flooder.replies.map(({ xid }) => xid)).toEqual(times(200, (i) => i + 1));
-  });
+  test.each([
+    ['getChildren', 5],
+    ['getData', 16],
+  ] as const)(
+    'a ping does not wait for a flood of %s, whose replies all arrive in order',
+    async (name, readsPerTurn) => {
+      const { zoo, server, open } = await startSlow();
+      const [flooder, pinger] = [await open('flooder'), await open('pinger')];
+      flooder.send(name, ...times(200, () => ROOT));
+      await zoo.simulation.runUntil(() => server.stats.reads > 0);
+      pinger.send('ping', null);
+      await zoo.simulation.runUntil(() => pinger.replies.length === 1);
+      expect(server.stats.reads).toBeLessThanOrEqual(2 * readsPerTurn + 1);
+      await zoo.simulation.runUntil(() => flooder.replies.length === 200);
+      expect(flooder.replies.map(({ xid }) => xid)).toEqual(times(200, (i) => i + 1));
+    },
+  );
 
   test('floods take turns, and each further one adds only a moment to the first', async () => {
     const { zoo, server, open } = await startSlow();
     const flooders = [await open('a'), await open('b'), await open('c')];
-    for (const flooder of flooders) flooder.send('exists', ...times(400, () => ROOT));
+    for (const flooder of flooders) flooder.send('getChildren', ...times(400, () => ROOT));
     await zoo.simulation.runUntil(() => server.stats.reads > 0);
     await zoo.simulation.runFor(5);
     expect(server.stats.reads).toBe(5 + 1 + 1);
@@ -106,7 +112,7 @@ describe('when each request takes 5 ms', () => {
 
   test('`wchp` waits for its turn, and `srvr` does not', async () => {
     const { zoo, server, open } = await startSlow({ fourLetterWordsWhitelist: ['*'] });
-    (await open('flooder')).send('exists', ...times(20, () => ROOT));
+    (await open('flooder')).send('getChildren', ...times(20, () => ROOT));
     await zoo.simulation.runUntil(() => server.stats.reads > 0);
     const executed = vi.spyOn(server, 'executeFourLetterWord');
     const slow = new SimulatedRawClient(zoo, 'slow');
