@@ -45,7 +45,7 @@ const NO_WATCHERS: ReadonlySet<Watcher> = new Set();
 export class WatchManager {
   /** For each path, each watcher's mask of `WatchMode` bits, which is never 0. A path with no watchers has no entry. */
   private readonly watchTable = new PathMap<Map<Watcher, number>>();
-  /** The reverse index, used to clean up after a closed connection. A set may be empty. */
+  /** The reverse index, used to clean up after a closed connection. A set may be empty. `PathSet` suits long paths. */
   private readonly pathsByWatcher = new Map<Watcher, Set<string>>();
   /** The number of recursive watches. While it is 0, an event does not need to check the path's ancestors. */
   private recursiveCount = 0;

@@ -24,7 +24,7 @@ export class BudgetedWatches extends TreeWatches {
     this.children = new BudgetedManager(tree, onGrowth);
   }
 
-  /** What the watched paths take, whoever watches them. */
+  /** The memory of the tables of watched paths, which belongs to no single watcher. */
   get tableBytes(): number {
     return WATCHED_PATH_BYTES * (this.data.pathCount + this.children.pathCount);
   }

@@ -61,7 +61,7 @@ export class FlowControl {
     return this.replyBudget.reservedBytes > 0 && this.isFull;
   }
 
-  /** Call after each request. Reading the clock would slow the simplest ones by 3%, so they are timed in groups. */
+  /** Call after each request. The simplest ones are timed in groups, because reading the clock would slow them down. */
   chargeTime(opcode: number): void {
     if ((opcode === OpCode.getData || opcode === OpCode.exists) && ++this.simpleReads % TIMED_GROUP !== 0) return;
     this.chargedUntilMs = this.timeShare.chargeSince(Math.max(this.chargedUntilMs, this.cnxn.receivedMs));

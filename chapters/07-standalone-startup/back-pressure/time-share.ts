@@ -2,7 +2,7 @@
  * Zoowalk only: shares the server's one thread between its connections. Apache's server has a pool of them.
  *
  * Once requests have taken `TURN_MS`, the turn is used up. Until the event loop has run its timers and polled every socket
- * again, a connection gets only a moment for short requests, such as pings. The others wait here, and go on in FIFO order.
+ * again, a connection gets only a moment for short requests, such as pings. The others wait here, and resume in FIFO order.
  */
 import type { Clock } from '#00-introduction/world.js';
 import { Fifo } from '#runtime/fifo.js';
