@@ -2,7 +2,8 @@
  * Zoowalk only: the server's watches as the `MemoryBudget` needs them. A watch on an existing znode shares the tree's copy of
  * its path. Sizes are estimates for V8 on 64 bits.
  *
- * A learner's watch manager may lack `pathsOf`, or use a plain `Set`. Only its watched paths are counted then.
+ * A learner's watch manager may lack `budgetedPathsOf`, or use a plain `Set`. Only its watched paths are counted then. It
+ * may also have members of any name, so the subclass has only `#` fields.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { PathSet } from '#01-data-model/memory/path-set.js';
@@ -14,12 +15,14 @@ const WATCHED_PATH_BYTES = 190;
 const SLICE_WATCHES = 1000;
 
 export class BudgetedWatches extends TreeWatches {
-  override readonly data: BudgetedManager;
-  override readonly children: BudgetedManager;
+  override readonly data: WatchManager;
+  override readonly children: WatchManager;
+  readonly #isInTree: (path: string) => boolean;
 
   /** @param onGrowth called now and then while a watcher adds watches */
   constructor(tree: DataTree, onGrowth: (watcher: Watcher) => void) {
     super();
+    this.#isInTree = (path) => tree.get(path) !== undefined;
     this.data = new BudgetedManager(tree, onGrowth);
     this.children = new BudgetedManager(tree, onGrowth);
   }
@@ -30,46 +33,54 @@ export class BudgetedWatches extends TreeWatches {
   }
 
   bytesOf(watcher: Watcher): number {
-    return this.data.bytesOf(watcher) + this.children.bytesOf(watcher);
+    return this.#bytesIn(pathsOf(this.data, watcher)) + this.#bytesIn(pathsOf(this.children, watcher));
   }
 
-  /** `removeWatcher`, in steps. */
+  /** `removeWatcher`, in steps. It gets the last slice, which for most watchers is the only one. */
   *removeInSlices(watcher: Watcher): Generator<void> {
     let count = 0;
     for (const manager of [this.data, this.children]) {
-      for (const path of manager.pathsOf?.(watcher) ?? []) {
+      const paths = pathsOf(manager, watcher) ?? new Set();
+      for (const path of paths) {
+        if (paths.size <= SLICE_WATCHES) break;
         manager.remove(path, watcher);
         if (++count % SLICE_WATCHES === 0) yield;
       }
     }
     this.removeWatcher(watcher);
   }
+
+  #bytesIn(paths: ReadonlySet<string> | undefined): number {
+    if (!(paths instanceof PathSet)) return 0;
+    paths.isShared = this.#isInTree;
+    // The table of watched paths may have its own copy of each.
+    return WATCH_BYTES * paths.size + 2 * paths.sizeBytes;
+  }
 }
 
 class BudgetedManager extends WatchManager {
-  private readonly tree: DataTree;
-  private readonly onGrowth: (watcher: Watcher) => void;
-  private readonly isInTree = (path: string): boolean => this.tree.get(path) !== undefined;
-  private addedCount = 0;
+  readonly #tree: DataTree;
+  readonly #onGrowth: (watcher: Watcher) => void;
+  #addedCount = 0;
 
   constructor(tree: DataTree, onGrowth: (watcher: Watcher) => void) {
     super();
-    this.tree = tree;
-    this.onGrowth = onGrowth;
+    this.#tree = tree;
+    this.#onGrowth = onGrowth;
   }
 
   override add(path: string, watcher: Watcher & { readonly isClosed?: boolean }, mode?: number): void {
     if (watcher.isClosed) return;
     // The root is also stored under "".
-    super.add(path && (this.tree.get(path)?.path ?? path), watcher, mode);
-    if (++this.addedCount % SLICE_WATCHES === 0) this.onGrowth(watcher);
-  }
-
-  bytesOf(watcher: Watcher): number {
-    const paths = this.pathsOf?.(watcher);
-    if (!(paths instanceof PathSet)) return 0;
-    paths.isShared = this.isInTree;
-    // The table of watched paths may have its own copy of each.
-    return WATCH_BYTES * paths.size + 2 * paths.sizeBytes;
+    super.add(path && (this.#tree.get(path)?.path ?? path), watcher, mode);
+    if (++this.#addedCount % SLICE_WATCHES === 0) this.#onGrowth(watcher);
   }
 }
+
+interface ReverseIndex {
+  readonly isEmpty: boolean;
+  budgetedPathsOf?(watcher: Watcher): ReadonlySet<string> | undefined;
+}
+
+const pathsOf = (manager: ReverseIndex, watcher: Watcher): ReadonlySet<string> | undefined =>
+  manager.budgetedPathsOf?.(watcher);

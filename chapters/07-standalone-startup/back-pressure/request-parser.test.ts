@@ -17,7 +17,7 @@ function createParser() {
     while (parser.next()) frames.push(framed(parser.frame.buffer.subarray(parser.frame.start, parser.frame.end)));
     parser.saveRemainder();
   };
-  return { parser, frames, feed };
+  return { parser, frames, feed, inProcess };
 }
 
 test('frames arrive unchanged, wherever the stream is cut and whenever the budget is full', () => {
@@ -37,10 +37,14 @@ test('frames arrive unchanged, wherever the stream is cut and whenever the budge
 });
 
 test('a waiting connection does not retain the buffer of its previous request', () => {
-  const { parser, feed } = createParser();
+  const { parser, feed, inProcess } = createParser();
   const frame = framed(Buffer.alloc(1_000_000));
   feed(frame.subarray(0, 100));
-  feed(Buffer.concat([frame.subarray(100), frame.subarray(0, 100)]), true);
+  parser.push(Buffer.concat([frame.subarray(100), frame.subarray(0, 100)]));
+  expect(parser.next()).toBe(true);
+  inProcess.sizeBytes = REQUEST_BUDGET_BYTES;
+  expect(parser.next()).toBe(false);
+  parser.saveRemainder();
   expect(parser.isWaitingForRoom).toBe(true);
   parser.push(Buffer.alloc(0));
   expect(parser.frame.buffer.length).toBeLessThan(1000);

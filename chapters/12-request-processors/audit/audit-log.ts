@@ -16,7 +16,6 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { formatPerms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import type { Requester } from '#12-request-processors/request.js';
 import { type AuditEvent, formatAuditEvent } from '#runtime/audit-event.js';
 
 /**
@@ -51,7 +50,7 @@ const NODE_TYPES: ReadonlyMap<unknown, string> = new Map(
 
 /** The parts of a request that the audit log uses. */
 interface Request {
-  readonly requester: Pick<Requester, 'reserveOutput'> | null;
+  readonly requester: { reserveOutput?(bytes: number): () => void } | null;
   readonly session: Session;
   readonly identities: Identities;
   readonly operation: { readonly opcode: number };

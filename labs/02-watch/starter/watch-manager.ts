@@ -150,7 +150,7 @@ export class WatchManager {
   }
 
   /** The paths on which a watcher has watches, for the server's memory budget. */
-  pathsOf(watcher: Watcher): ReadonlySet<string> | undefined {
+  budgetedPathsOf(watcher: Watcher): ReadonlySet<string> | undefined {
     return this.pathsByWatcher.get(watcher);
   }
 
