@@ -35,7 +35,9 @@ export function writeRedirects(outDir: string, sources: Iterable<string>): void 
     // Not every file has a page of each kind.
     const source = `/source/${sourcePathOf(current)}/`;
     redirect(`/source/chapters/${released}.ts/`, [source].find(exists));
-    redirect(`/api/${released}/`, [`/api/${current}/`, source, '/api/'].find(exists));
+    // An adapter's API page is itself a redirect.
+    const api = ADAPTERS.has(current) ? source : `/api/${current}/`;
+    redirect(`/api/${released}/`, [api, source, '/api/'].find(exists));
   }
 }
 
