@@ -6,6 +6,7 @@ import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { shuffled } from '#runtime/shuffled.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { readMode } from '#tests/clients/four-letter-word.node.js';
 import { type OperationName, operations } from '#tests/clients/operations.js';
@@ -41,11 +42,6 @@ const SMALL_COUNT = 25;
 /** Node.js reads up to 2 MiB from a socket before it turns to the next one. */
 const SLOW_FLOOD_BYTES = 0x40_0000;
 const OPERATION_NAMES = Object.keys(operations) as OperationName[];
-
-function shuffled<T>(items: readonly T[], random: SeededRandom): T[] {
-  const remaining = [...items];
-  return items.flatMap(() => remaining.splice(random.integer(remaining.length), 1));
-}
 
 /** Sends the largest request, and then a flood from each session. Only one of them reads its replies. */
 async function runFlood<N extends OperationName>(
