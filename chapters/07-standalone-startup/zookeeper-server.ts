@@ -20,6 +20,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { BudgetedWatches } from '#07-standalone-startup/back-pressure/budgeted-watches.js';
 import { ClientLimits } from '#07-standalone-startup/back-pressure/client-limits.js';
+import { EventLimit } from '#07-standalone-startup/back-pressure/event-limit.js';
 import { maxElementBytes, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import {
   type FourLetterResponse,
@@ -94,15 +95,16 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.serverId = serverId;
     this.cnxns = cnxns;
     this.database = database;
-    this.watches = new BudgetedWatches(database.tree, (cnxn) => cnxns.memory.update(cnxn as ServerCnxn));
+    const events = new EventLimit(world, cnxns.timeShare);
+    this.watches = new BudgetedWatches(database.tree, events, (cnxn) => cnxns.memory.update(cnxn as ServerCnxn));
     this.stats = cnxns.stats;
     this.maxElementBytes = maxElementBytes(config);
     this.access = new BoundedAccessControl(config);
     const { tree, watches, access, stats } = this;
-    const { clock, log } = world;
+    const { clock } = world;
     const inProcess = new RequestsInProcess();
     // The optional audit log records who changed each znode, including the ephemeral ones that end with a session.
-    const audit = config.auditEnabled ? new AuditLog(log, access) : undefined;
+    const audit = config.auditEnabled ? new AuditLog(world, access) : undefined;
     if (audit) database.onSessionClose = (id) => audit.logSessionClose(id, database.tree.ephemerals(id));
     this.state = { clock, tree, statCache: new StatCache(tree), watches, access, stats, inProcess, audit };
     const admit = (request: Request): void => this.submitRequestNow(request);

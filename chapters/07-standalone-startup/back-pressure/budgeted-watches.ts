@@ -1,6 +1,6 @@
 /**
- * Zoowalk only: the server's watches as the `MemoryBudget` needs them. A watch on an existing znode shares the tree's copy of
- * its path. Sizes are estimates for V8 on 64 bits.
+ * Zoowalk only: the server's watches as the `MemoryBudget` and the `EventLimit` need them. A watch on an existing znode
+ * shares the tree's copy of its path. Sizes are estimates for V8 on 64 bits.
  *
  * A learner's watch manager may lack `budgetedPathsOf`, or use a plain `Set`. Only its watched paths are counted then. It
  * may also have members of any name, so the subclass has only `#` fields.
@@ -8,6 +8,7 @@
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { PathSet } from '#01-data-model/memory/path-set.js';
 import { TreeWatches, type Watcher, WatchManager } from '#02-watch/watch-manager.js';
+import type { EventLimit } from '#07-standalone-startup/back-pressure/event-limit.js';
 
 const WATCH_BYTES = 100;
 const WATCHED_PATH_BYTES = 190;
@@ -20,11 +21,11 @@ export class BudgetedWatches extends TreeWatches {
   readonly #isInTree: (path: string) => boolean;
 
   /** @param onGrowth called now and then while a watcher adds watches */
-  constructor(tree: DataTree, onGrowth: (watcher: Watcher) => void) {
+  constructor(tree: DataTree, events: EventLimit, onGrowth: (watcher: Watcher) => void) {
     super();
     this.#isInTree = (path) => tree.get(path) !== undefined;
-    this.data = new BudgetedManager(tree, onGrowth);
-    this.children = new BudgetedManager(tree, onGrowth);
+    this.data = new BudgetedManager(tree, events, onGrowth);
+    this.children = new BudgetedManager(tree, events, onGrowth);
   }
 
   /** The memory of the tables of watched paths, which belongs to no single watcher. */
@@ -60,12 +61,14 @@ export class BudgetedWatches extends TreeWatches {
 
 class BudgetedManager extends WatchManager {
   readonly #tree: DataTree;
+  readonly #events: EventLimit;
   readonly #onGrowth: (watcher: Watcher) => void;
   #addedCount = 0;
 
-  constructor(tree: DataTree, onGrowth: (watcher: Watcher) => void) {
+  constructor(tree: DataTree, events: EventLimit, onGrowth: (watcher: Watcher) => void) {
     super();
     this.#tree = tree;
+    this.#events = events;
     this.#onGrowth = onGrowth;
   }
 
@@ -74,6 +77,11 @@ class BudgetedManager extends WatchManager {
     // The root is also stored under "".
     super.add(path && (this.#tree.get(path)?.path ?? path), watcher, mode);
     if (++this.#addedCount % SLICE_WATCHES === 0) this.#onGrowth(watcher);
+  }
+
+  override trigger(...event: Parameters<WatchManager['trigger']>): ReadonlySet<Watcher> {
+    if (this.isEmpty) return super.trigger(...event);
+    return this.#events.fire(this, event[0], () => super.trigger(...event));
   }
 }
 

@@ -13,10 +13,10 @@ const MAX_SHORT_FRAME_BYTES = 0x1000;
 
 export class TimeShare {
   isUsedUp = false;
+  /** Adds up over quiet turns too, because noticing the end of each would cost more than a needless pause. */
+  spentMs = 0;
   private readonly clock: Clock;
   private readonly waiting = new Fifo<() => void>();
-  /** Adds up over quiet turns too, because noticing the end of each would cost more than a needless pause. */
-  private spentMs = 0;
 
   constructor(clock: Clock) {
     this.clock = clock;

@@ -5,7 +5,7 @@
  * @apache audit.AuditHelper, audit.ZKAuditProvider
  */
 
-import type { Log } from '#00-introduction/world.js';
+import type { Log, World } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
 import type { AccessControl, Identities } from '#03-acl/access-control.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -24,6 +24,8 @@ import { type AuditEvent, formatAuditEvent } from '#runtime/audit-event.js';
  * record, or else the records of one multi could take a gigabyte.
  */
 const MAX_NAME_CHARACTERS = 256;
+/** The fraction of the heap that records may take while they wait for the log's reader, before they slow down clients. */
+const FREE_UNSENT = 1 / 32;
 
 export interface AuditSettings {
   readonly auditEnabled: boolean;
@@ -66,18 +68,20 @@ interface AuditedFields {
 
 export class AuditLog {
   private readonly log: Log;
+  private readonly freeUnsentBytes: number;
   private readonly access: AccessControl;
   /** The `user` field of later records. A connection that authenticates again has new `Identities`. */
   private readonly shortUsers = new WeakMap<Identities, string>();
 
-  constructor(log: Log, access: AccessControl) {
+  constructor({ log, heapBytes = 0 }: Pick<World, 'log' | 'heapBytes'>, access: AccessControl) {
     this.log = log;
+    this.freeUnsentBytes = FREE_UNSENT * heapBytes;
     this.access = access;
   }
 
   /** Logs a client's write, whether it succeeded or failed. */
   logRequest(request: Request, result: TxnResult): void {
-    const unsentBytes = this.log.unsentBytes ?? 0;
+    const unsentBytes = Math.max(this.log.unsentBytes ?? 0, this.freeUnsentBytes);
     this.logSteps(request, result);
     // Java would block on a full pipe. Here the records wait in memory, and count as their connection's unread output.
     const queuedBytes = (this.log.unsentBytes ?? 0) - unsentBytes;

@@ -307,8 +307,8 @@ describe('with audit logging', () => {
     return pipe;
   }
 
-  test('a connection waits for a log that is not read, the others go on, and every write is logged', async () => {
-    const { zoo, other, open } = await start({ auditEnabled: true });
+  test('a connection waits once 1/32 of the heap is unread, the others go on, and every write is logged', async () => {
+    const { zoo, other, open } = await start({ auditEnabled: true }, 64 * MIB);
     const pipe = stallLog(zoo);
     const flooder = await open('flooder');
     for (let i = 0; i < 5; i++) {
@@ -316,21 +316,22 @@ describe('with audit logging', () => {
       await zoo.simulation.runFor(100);
     }
     await zoo.settle(other.create('/alive'));
-    expect(pipe.records).toBe(1100 + 1);
+    // The first 2 MiB are free, and then the connection may have 1 MiB.
+    expect(pipe.records).toBe(3 * 1100 + 1);
     await pipe.drain();
     expect(pipe.records).toBe(5 * 1100 + 1);
   });
 
-  test('large requests wait once the unread records of all connections reach 16 MiB', async () => {
-    const { zoo, other, open } = await start({ auditEnabled: true }, 1024 * MIB);
+  test('large requests wait once the unread records of all connections take another 16 MiB', async () => {
+    const { zoo, other, open } = await start({ auditEnabled: true }, 256 * MIB);
     const pipe = stallLog(zoo);
     const flooders = [await open('a'), await open('b'), await open('c')];
-    for (const flooder of flooders) flooder.send('multi', multiOf(17_000));
+    for (const flooder of flooders) flooder.send('multi', multiOf(26_000));
     await zoo.simulation.runFor(3000);
     await zoo.settle(other.create('/alive'));
-    expect(pipe.records).toBe(17_000 + 1);
+    expect(pipe.records).toBe(26_000 + 1);
     await pipe.drain();
-    expect(pipe.records).toBe(3 * 17_000 + 1);
+    expect(pipe.records).toBe(3 * 26_000 + 1);
   });
 
   test("only a connection's first record has all of many long names, and ordinary names stay whole", async () => {
