@@ -343,10 +343,13 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   drained(): void {
     // The pings of a paused client may be stuck behind its other requests, but reading replies also shows that it is alive.
     if (this.flow.isPaused && this.session && !this.isClosing) this.server.touch(this.session);
-    this.output.sendQueued();
-    this.flush();
-    this.cnxns.memory.update(this);
-    this.resumeIfReady();
+    // A TLS socket can drain again and again within one turn.
+    this.cnxns.timeShare.run(() => {
+      this.output.sendQueued();
+      this.flush();
+      this.cnxns.memory.update(this);
+      this.resumeIfReady();
+    });
   }
 
   // ------------------------------------------------------------------------------------------ closing

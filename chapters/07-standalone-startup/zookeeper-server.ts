@@ -258,7 +258,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   /** Watches end with their connection. The session stays open, and its client sets them again when it reconnects. */
   onClosed(cnxn: ServerCnxn): void {
     this.limits.requestBudget.release(cnxn);
-    this.cnxns.timeShare.run(this.cnxns.memory.removalOf(cnxn, this.watches));
+    const removal = this.cnxns.memory.removalOf(cnxn, this.watches);
+    this.cnxns.timeShare.run(() => !removal.next().done);
   }
 
   // ----------------------------------------------------------------------------------------- requests

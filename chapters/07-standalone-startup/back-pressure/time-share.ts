@@ -33,15 +33,15 @@ export class TimeShare {
     return nowMs;
   }
 
-  /** Runs a long job, as many steps in each turn as there is time for. */
-  run(steps: Iterator<void>): void {
+  /** Runs a job as soon as there is time. A long job returns true after each step but the last. */
+  run(step: () => unknown): void {
     while (!this.isUsedUp) {
       const startMs = this.clock.monotonicMs();
-      const { done } = steps.next();
+      const hasMore = step() === true;
       this.chargeSince(startMs);
-      if (done) return;
+      if (!hasMore) return;
     }
-    this.wait(() => this.run(steps));
+    this.wait(() => this.run(step));
   }
 
   /** Queues work for a later turn. Call it only while this one is used up. */

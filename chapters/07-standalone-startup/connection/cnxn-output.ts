@@ -12,6 +12,8 @@ import type { ReplyArchive } from '#12-request-processors/replies/reply-archive.
 /** Back-pressure: the server stops reading requests from a client when it owes that client this much. */
 export const PAUSE_ABOVE_BYTES = 0x10_0000;
 const FLUSH_ABOVE_BYTES = 0x4_0000;
+/** A socket would keep all of a longer write in memory until its last byte is sent, and TLS would encrypt it at once. */
+const MAX_DIRECT_WRITE_BYTES = 2 * FLUSH_ABOVE_BYTES;
 const LENGTH_BYTES = 4;
 /** A view, and its entries in the queue and the budget. */
 const CHUNK_OVERHEAD_BYTES = 160;
@@ -94,7 +96,8 @@ export class CnxnOutput {
     if (isBlocked && !this.needsFlushNow && !isClosing) return;
     this.buffered = null;
     if (this.isDiscarding) this.pool.release(archive);
-    else if (isBlocked || archive.referencedBytes > 0) this.enqueue(archive);
+    else if (isBlocked || archive.referencedBytes > 0 || archive.position > MAX_DIRECT_WRITE_BYTES)
+      this.enqueue(archive);
     // If the write does not complete at once, the socket still refers to the buffer, so it cannot be reused.
     else if (this.connection.write(archive.bytes())) this.pool.release(archive);
   }

@@ -12,7 +12,7 @@ const WORD_BYTES = 4;
 const SLOW_WORDS = ['cons', 'dump', 'stat', 'wchc', 'wchp'];
 
 interface CommandServer {
-  readonly world: Pick<World, 'clock' | 'log'>;
+  readonly world: Pick<World, 'log'>;
   executeFourLetterWord(word: string, argument?: Buffer): FourLetterResponse | null;
 }
 
@@ -38,7 +38,6 @@ export function answerFourLetterWord(
     memory.update(cnxn);
   };
   const answer = (argument?: Buffer): boolean => {
-    const startMs = server.world.clock.monotonicMs();
     const response = tryExecute(server, word, argument);
     if (typeof response === 'string') send(response);
     else if (response !== null) {
@@ -49,12 +48,11 @@ export function answerFourLetterWord(
         connection.destroy();
       });
     }
-    timeShare.chargeSince(startMs);
     return response !== null;
   };
-  if (timeShare.isUsedUp && SLOW_WORDS.includes(word)) {
+  if (SLOW_WORDS.includes(word)) {
     connection.allowHalfOpen?.();
-    timeShare.wait(() => {
+    timeShare.run(() => {
       if (cnxn.isClosed || !answer()) cnxn.close();
     });
     return true;

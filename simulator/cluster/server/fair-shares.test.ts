@@ -1,12 +1,14 @@
 /** One client cannot take the server's time, memory or log from the others. */
 import { Buffer } from 'node:buffer';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { Connection } from '#00-introduction/world.js';
 import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { GetACLResponse } from '#05-jute/records/proto.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
+import type { ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
@@ -108,6 +110,15 @@ describe('when each request takes 5 ms', () => {
     await zoo.simulation.runUntil(() => data.watchCount < 20_000);
     expect(data.watchCount).toBeGreaterThan(10_000);
     await zoo.simulation.runUntil(() => data.isEmpty);
+  });
+
+  test('a socket that keeps draining at once, as with TLS and a fast reader, also waits for its turn', async () => {
+    const { zoo, server } = await startSlow();
+    const cnxn = server.cnxns.connections[0] as ServerCnxn;
+    const sendQueued = vi.spyOn(cnxn.output, 'sendQueued').mockImplementation(() => void server.stats.reads++);
+    for (let i = 0; i < 100; i++) cnxn.drained();
+    expect(sendQueued).toHaveBeenCalledTimes(5);
+    await zoo.simulation.runUntil(() => server.stats.reads === 100);
   });
 
   test('`wchp` waits for its turn, and `srvr` does not', async () => {
@@ -212,6 +223,17 @@ test('unread replies with the same data count it once, and no longer once they h
     await zoo.simulation.runUntil(() => some.every(({ isClosed, replies }) => isClosed || replies.length === round));
   }
   expect(logged('memory budget')).toEqual([]);
+});
+
+test('a long reply reaches the socket in parts, because TLS would keep an encrypted copy of all of it', async () => {
+  const { zoo, server, other, open } = await start();
+  await zoo.settle(other.create('/small', Buffer.alloc(250)));
+  const reader = await open('reader');
+  const { connection } = server.cnxns.connections[1] as unknown as { connection: Connection };
+  const write = vi.spyOn(connection, 'write');
+  reader.send('multiRead', Array(10_000).fill({ type: OpCode.getData, record: { path: '/small', watch: false } }));
+  await zoo.simulation.runUntil(() => reader.replies.length === 1);
+  expect(Math.max(...write.mock.calls.map(([bytes]) => bytes.length))).toBe(MIB / 4);
 });
 
 test('a single request cannot add watches far beyond the budget', async () => {
