@@ -5,11 +5,10 @@
  * Once a turn has taken `MAX_TURN_MS`, connections pay for further events from an allowance. One that has used it up is
  * closed, and loses its watches at once. The rest of the turn then costs changes plus watchers, instead of their product.
  */
-import type { World } from '#00-introduction/world.js';
+import type { Address, World } from '#00-introduction/world.js';
 import { PathMap } from '#01-data-model/path-map.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { Watcher, WatchManager } from '#02-watch/watch-manager.js';
-import type { MemoryHolder } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import type { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -21,6 +20,12 @@ const ALLOWANCE_EVENTS = 2000;
 const ANCESTOR_EVENTS = 0.1;
 /** An event with few watchers costs no more than the change itself, and is free. */
 const FREE_EVENT_MS = 0.02;
+
+interface WatchingCnxn extends Watcher {
+  readonly remote: Address;
+  readonly isClosed: boolean;
+  close(): void;
+}
 
 export class EventLimit {
   private readonly world: Pick<World, 'clock' | 'log'>;
@@ -50,7 +55,7 @@ export class EventLimit {
     const count = (this.eventCounts.get(watcher) ?? 0) + events;
     this.eventCounts.set(watcher, count);
     if (count <= ALLOWANCE_EVENTS) return;
-    const cnxn = watcher as MemoryHolder;
+    const cnxn = watcher as WatchingCnxn;
     if (!cnxn.isClosed)
       this.world.log.warn(
         `closing connection of ${formatAddress(cnxn.remote)}: watch events have held the server for more than ` +
