@@ -73,7 +73,8 @@ export class NodeStore {
 
   private readonly nodes = new PathMap<DataNode>();
   private readonly compactor = new NodeCompactor(this.nodes);
-  private readonly ephemeralsBySession = new Map<SessionId, Set<string>>();
+  /** By the session's ID in decimal. A plain `Map` would keep a tombstone each time a session deletes its only node. */
+  private readonly ephemeralsBySession = new PathMap<Set<string>>();
   /** The paths of container and TTL nodes, which the server deletes automatically. */
   private readonly selfDeleting = new PathSet();
   private dataSizeBytes = 0;
@@ -145,12 +146,12 @@ export class NodeStore {
   }
 
   ephemerals(owner: SessionId): ReadonlySet<string> {
-    return this.ephemeralsBySession.get(owner) ?? NO_PATHS;
+    return this.ephemeralsBySession.get(`${owner}`) ?? NO_PATHS;
   }
 
   /** Sessions that own at least one ephemeral node. */
-  ephemeralOwners(): IterableIterator<SessionId> {
-    return this.ephemeralsBySession.keys();
+  *ephemeralOwners(): IterableIterator<SessionId> {
+    for (const [owner] of this.ephemeralsBySession) yield BigInt(owner) as SessionId;
   }
 
   get ephemeralCount(): number {
@@ -291,16 +292,16 @@ export class NodeStore {
     const kind = this.kind(owner);
     if (kind === 'container' || kind === 'ttl') this.selfDeleting.add(path);
     if (kind !== 'ephemeral') return;
-    const paths = this.ephemeralsBySession.get(owner);
+    const paths = this.ephemeralsBySession.get(`${owner}`);
     if (paths) paths.add(path);
-    else this.ephemeralsBySession.set(owner, new PathSet([path]));
+    else this.ephemeralsBySession.set(`${owner}`, new PathSet([path]));
   }
 
   private unindex(path: string, owner: SessionId): void {
     if (owner === NO_SESSION) return;
     this.selfDeleting.delete(path);
-    const paths = this.ephemeralsBySession.get(owner);
-    if (paths?.delete(path) && paths.size === 0) this.ephemeralsBySession.delete(owner);
+    const paths = this.ephemeralsBySession.get(`${owner}`);
+    if (paths?.delete(path) && paths.size === 0) this.ephemeralsBySession.delete(`${owner}`);
   }
 
   private drop(path: string, node: DataNode): void {

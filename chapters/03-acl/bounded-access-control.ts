@@ -13,6 +13,7 @@ import { ANYONE_ID_UNSAFE } from '#06-network-protocol/znode/acls.js';
 /** Up to these sizes, a scan is as fast as a lookup. */
 const MAX_SCANNED_ENTRIES = 4;
 const MAX_SCANNED_IDENTITIES = 4;
+const MAX_SCANNED_CHARACTERS = 256;
 /** Keeps a narrowed list from being empty, which would permit everything. */
 const GRANTS_NOTHING: ACL = { perms: 0, id: ANYONE_ID_UNSAFE };
 
@@ -66,16 +67,18 @@ export class BoundedAccessControl extends AccessControl {
 
 /** A scan parses the network of every `ip` entry, which an index does only once. */
 const isCheapToScan = (acl: readonly ACL[]): boolean =>
-  acl.length <= MAX_SCANNED_ENTRIES && !acl.some(({ id }) => id.scheme === 'ip');
+  acl.length <= MAX_SCANNED_ENTRIES &&
+  !acl.some(({ id }) => id.scheme === 'ip' || (id.id?.length ?? 0) > MAX_SCANNED_CHARACTERS);
 
 /** Each repetition would expand to all of the client's identities, only to be discarded as a duplicate. */
 function withoutRepeatedAuth(acl: readonly ACL[]): readonly ACL[] {
   if (acl.length < 2) return acl;
-  const seen = new Set<number>();
+  // Strings, because V8 hashes numbers without a seed, and a client could make them collide.
+  const seen = new Set<string>();
   return acl.filter(({ perms, id }) => {
     if (id.scheme !== 'auth') return true;
-    const isFirst = !seen.has(perms);
-    seen.add(perms);
+    const isFirst = !seen.has(`p${perms}`);
+    seen.add(`p${perms}`);
     return isFirst;
   });
 }

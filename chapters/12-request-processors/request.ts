@@ -4,6 +4,7 @@ import type { Buffer } from 'node:buffer';
 import type { Watcher } from '#02-watch/watch-manager.js';
 import { type Identities, NO_IDENTITIES } from '#03-acl/access-control.js';
 import type { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
+import type { ACL } from '#05-jute/records/data.js';
 import type { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/transactions/txn.js';
@@ -85,9 +86,16 @@ export function forwardedSizeBytes(bodyBytes: number, identities: Identities): n
 /** The objects that a step of a multi becomes. On the wire, it can be as short as 18 bytes. */
 const STEP_OVERHEAD_BYTES = 512;
 
-/** What the byte budgets add for a decoded request that is a list of steps. */
-export const stepOverheadBytes = (record: unknown): number =>
-  Array.isArray(record) ? record.length * STEP_OVERHEAD_BYTES : 0;
+/** Each `auth` entry of an ACL becomes such an object for each of the client's identities. */
+const ACL_ENTRY_BYTES = 100;
+
+/** What the byte budgets add for a decoded request that grows when it is prepared. */
+export function overheadBytes(record: unknown, identities: Identities): number {
+  if (Array.isArray(record))
+    return record.reduce((sum, step) => sum + STEP_OVERHEAD_BYTES + overheadBytes(step.record, identities), 0);
+  const authCount = (record as { acl?: ACL[] | null } | null)?.acl?.filter(({ id }) => id.scheme === 'auth').length;
+  return authCount ? authCount * forwardedSizeBytes(ACL_ENTRY_BYTES * identities.length, identities) : 0;
+}
 
 export interface Reservation {
   /** For a read that has to wait: the estimated length of its reply. */

@@ -12,18 +12,22 @@ const BYTES_BY_PATH = new Map([
   [`${LONG}b`, 16_384],
 ]);
 
-test('behaves like a Set, and adds up the memory of its paths', () => {
-  const steps = fc.tuple(fc.constantFrom('add', 'delete'), fc.constantFrom(...BYTES_BY_PATH.keys()));
+test.each([0, 511])('with %i other paths, behaves like a Set and adds up the memory of counted paths', (count) => {
+  const others = Array.from({ length: count }, (_, i) => `/${i}`);
+  const steps = fc.tuple(fc.constantFrom('add', 'delete', 'countBytes'), fc.constantFrom(...BYTES_BY_PATH.keys()));
   fc.assert(
     fc.property(fc.array(steps), (changes) => {
-      const [paths, model] = [new PathSet(), new Set<string>()];
+      const [paths, model, counted] = [new PathSet(others), new Set(others), new Set<string>()];
       for (const [kind, path] of changes) {
-        if (kind === 'delete') expect(paths.delete(path)).toBe(model.delete(path));
-        else expect(paths.add(path).size).toBe(model.add(path).size);
+        if (kind === 'add') expect(paths.add(path).size).toBe(model.add(path).size);
+        else if (kind === 'delete') expect(paths.delete(path)).toBe(model.delete(path));
+        else paths.countBytes(path);
+        if (!model.has(path)) counted.delete(path);
+        else if (kind === 'countBytes') counted.add(path);
       }
       expect([...paths.entries()]).toEqual([...model.entries()]);
       for (const path of BYTES_BY_PATH.keys()) expect(paths.has(path)).toBe(model.has(path));
-      expect(paths.sizeBytes).toBe([...model].reduce((sum, path) => sum + (BYTES_BY_PATH.get(path) as number), 0));
+      expect(paths.sizeBytes).toBe([...counted].reduce((sum, path) => sum + (BYTES_BY_PATH.get(path) as number), 0));
       paths.clear();
       expect([paths.size, paths.sizeBytes]).toEqual([0, 0]);
     }),

@@ -1,48 +1,51 @@
 /**
- * A `Set` of paths that stays fast however long they are, and knows how much memory they take. V8 hashes a string of more
- * than 16,383 characters by its length alone, so in a plain `Set`, all such paths of one length collide.
+ * A `Set` of paths that stays fast whichever paths a client chooses. A plain one does not: V8 hashes a string of more than
+ * 16,383 characters by its length alone, and a large set keeps a tombstone each time the same path is deleted.
  */
 import { PathMap } from '#01-data-model/path-map.js';
 
-const MAX_HASHED_CHARACTERS = 16_383;
+/** Even an empty `PathMap` takes 8 KiB, so a set uses a plain `Map` until it passes one of these. */
+const MAX_PLAIN_SIZE = 512;
+const MAX_PLAIN_CHARACTERS = 16_383;
 
-type Token = { readonly path: string };
+const UNCOUNTED = {};
+const COUNTED = {};
 
 export class PathSet implements Set<string> {
+  /** The memory of the paths that were passed to `countBytes`. */
   sizeBytes = 0;
-  /** Whether something else keeps the same string in memory, so that it does not count here. */
-  isShared: (path: string) => boolean = () => false;
-  /** What each path counts for. A short path is its own key, and a long one has a token. */
-  private readonly sizes = new Map<string | Token, number>();
-  /** Created for the first long path, because even an empty `PathMap` takes 8 KiB. */
-  private tokens: PathMap<Token> | null = null;
+  private paths: Map<string, object> | PathMap<object> = new Map();
 
   constructor(paths: Iterable<string> = []) {
     for (const path of paths) this.add(path);
   }
 
   get size(): number {
-    return this.sizes.size;
+    return this.paths.size;
   }
 
   has(path: string): boolean {
-    return this.sizes.has(this.tokens?.get(path) ?? path);
+    return this.paths.has(path);
   }
 
+  /** Unlike with a `Set`, an iteration that is in progress may miss this and later changes. */
   add(path: string): this {
-    if (this.has(path)) return this;
-    if (path.length > MAX_HASHED_CHARACTERS) this.tokens = (this.tokens ?? new PathMap<Token>()).set(path, { path });
-    const bytes = this.isShared(path) ? 0 : sizeBytesOf(path);
-    this.sizes.set(this.tokens?.get(path) ?? path, bytes);
-    this.sizeBytes += bytes;
+    if (this.paths instanceof Map && (this.size >= MAX_PLAIN_SIZE || path.length > MAX_PLAIN_CHARACTERS))
+      this.paths = [...this.paths].reduce((map, entry) => map.set(...entry), new PathMap<object>());
+    if (!this.has(path)) this.paths.set(path, UNCOUNTED);
     return this;
   }
 
+  /** Adds a member's memory to `sizeBytes` until it is deleted. */
+  countBytes(path: string): void {
+    if (this.paths.get(path) !== UNCOUNTED) return;
+    this.paths.set(path, COUNTED);
+    this.sizeBytes += sizeBytesOf(path);
+  }
+
   delete(path: string): boolean {
-    const key = this.tokens?.get(path) ?? path;
-    this.tokens?.delete(path);
-    this.sizeBytes -= this.sizes.get(key) ?? 0;
-    return this.sizes.delete(key);
+    if (this.paths.get(path) === COUNTED) this.sizeBytes -= sizeBytesOf(path);
+    return this.paths.delete(path);
   }
 
   clear(): void {
@@ -50,7 +53,7 @@ export class PathSet implements Set<string> {
   }
 
   *values(): SetIterator<string> {
-    for (const key of this.sizes.keys()) yield typeof key === 'string' ? key : key.path;
+    for (const [path] of this.paths) yield path;
   }
 
   keys(): SetIterator<string> {

@@ -1,13 +1,13 @@
 /**
- * Zoowalk only: the server's watches as the `MemoryBudget` and the `EventLimit` need them. A watch on an existing znode
- * shares the tree's copy of its path. Sizes are estimates for V8 on 64 bits.
+ * Zoowalk only: the server's watches as the `MemoryBudget` and the `EventLimit` need them. A one-shot watch on an existing
+ * znode shares the tree's copy of its path. Sizes are estimates for V8 on 64 bits.
  *
  * A learner's watch manager may lack `budgetedPathsOf`, or use a plain `Set`. Only its watched paths are counted then. It
  * may also have members of any name, so the subclass has only `#` fields.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { PathSet } from '#01-data-model/memory/path-set.js';
-import { TreeWatches, type Watcher, WatchManager } from '#02-watch/watch-manager.js';
+import { TreeWatches, type Watcher, WatchManager, WatchMode } from '#02-watch/watch-manager.js';
 import type { EventLimit } from '#07-standalone-startup/back-pressure/event-limit.js';
 
 const WATCH_BYTES = 100;
@@ -18,12 +18,10 @@ const SLICE_WATCHES = 1000;
 export class BudgetedWatches extends TreeWatches {
   override readonly data: WatchManager;
   override readonly children: WatchManager;
-  readonly #isInTree: (path: string) => boolean;
 
   /** @param onGrowth called now and then while a watcher adds watches */
   constructor(tree: DataTree, events: EventLimit, onGrowth: (watcher: Watcher) => void) {
     super();
-    this.#isInTree = (path) => tree.get(path) !== undefined;
     this.data = new BudgetedManager(tree, events, onGrowth);
     this.children = new BudgetedManager(tree, events, onGrowth);
   }
@@ -34,7 +32,7 @@ export class BudgetedWatches extends TreeWatches {
   }
 
   bytesOf(watcher: Watcher): number {
-    return this.#bytesIn(pathsOf(this.data, watcher)) + this.#bytesIn(pathsOf(this.children, watcher));
+    return bytesIn(pathsOf(this.data, watcher)) + bytesIn(pathsOf(this.children, watcher));
   }
 
   /** `removeWatcher`, in steps. It gets the last slice, which for most watchers is the only one. */
@@ -49,13 +47,6 @@ export class BudgetedWatches extends TreeWatches {
       }
     }
     this.removeWatcher(watcher);
-  }
-
-  #bytesIn(paths: ReadonlySet<string> | undefined): number {
-    if (!(paths instanceof PathSet)) return 0;
-    paths.isShared = this.#isInTree;
-    // The table of watched paths may have its own copy of each.
-    return WATCH_BYTES * paths.size + 2 * paths.sizeBytes;
   }
 }
 
@@ -72,10 +63,18 @@ class BudgetedManager extends WatchManager {
     this.#onGrowth = onGrowth;
   }
 
-  override add(path: string, watcher: Watcher & { readonly isClosed?: boolean }, mode?: number): void {
+  override add(
+    path: string,
+    watcher: Watcher & { readonly isClosed?: boolean },
+    mode: number = WatchMode.standard,
+  ): void {
     if (watcher.isClosed) return;
     // The root is also stored under "".
-    super.add(path && (this.#tree.get(path)?.path ?? path), watcher, mode);
+    const treePath = path && this.#tree.get(path)?.path;
+    super.add(treePath ?? path, watcher, mode);
+    // Only a one-shot watch ends with its znode.
+    const paths = treePath === undefined || mode !== WatchMode.standard ? pathsOf(this, watcher) : undefined;
+    if (paths instanceof PathSet) paths.countBytes(path);
     if (++this.#addedCount % SLICE_WATCHES === 0) this.#onGrowth(watcher);
   }
 
@@ -84,6 +83,10 @@ class BudgetedManager extends WatchManager {
     return this.#events.fire(this, event[0], () => super.trigger(...event));
   }
 }
+
+/** The table of watched paths may have its own copy of each. */
+const bytesIn = (paths: ReadonlySet<string> | undefined): number =>
+  paths instanceof PathSet ? WATCH_BYTES * paths.size + 2 * paths.sizeBytes : 0;
 
 interface ReverseIndex {
   readonly isEmpty: boolean;

@@ -34,7 +34,7 @@ export type FourLetterResponse = string | Promise<string>;
 
 /** The monitoring view of a server that is serving clients. */
 export interface MonitoredServer {
-  readonly world: Pick<World, 'clock' | 'disk'>;
+  readonly world: Pick<World, 'clock' | 'disk' | 'heapBytes'>;
   readonly config: ServerConfig;
   readonly cnxns: {
     /** The bound port, which the operating system chooses if the configured port is 0. */

@@ -9,10 +9,10 @@ import type { ReplicaState } from '#12-request-processors/operations/replica-sta
 import { createSession } from '#12-request-processors/operations/session.js';
 import {
   forwardedSizeBytes,
+  overheadBytes,
   type RawRequest,
   type Request,
   type Reservation,
-  stepOverheadBytes,
 } from '#12-request-processors/request.js';
 import type { RequestChain } from '#12-request-processors/request-chain.js';
 
@@ -88,7 +88,8 @@ export class RequestFactory {
       raw,
       receivedMs: requester.receivedMs,
       largeBytes: this.limits.isLarge(frameBytes) ? frameBytes : 0,
-      sizeBytes: (raw === null ? frameBytes : forwardedSizeBytes(frameBytes, identities)) + stepOverheadBytes(record),
+      sizeBytes:
+        (raw === null ? frameBytes : forwardedSizeBytes(frameBytes, identities)) + overheadBytes(record, identities),
       reservation,
       awaitsCommit: operation.kind === 'write' || (this.chain.isReplicated && operation.awaitsLeader === true),
       txn: null,

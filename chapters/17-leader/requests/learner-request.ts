@@ -7,7 +7,7 @@ import { serverIdOf } from '#09-session-creation/session-handshake.js';
 import type { SessionTracker } from '#11-session-buckets/session-tracker.js';
 import { decodeRequest, unimplementedWrite } from '#12-request-processors/operations/operation-table.js';
 import { closeSession, createSession } from '#12-request-processors/operations/session.js';
-import { forwardedSizeBytes, type Request, stepOverheadBytes } from '#12-request-processors/request.js';
+import { forwardedSizeBytes, overheadBytes, type Request } from '#12-request-processors/request.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { RequestPacket } from '#29-zab/quorum-packets.js';
@@ -33,7 +33,7 @@ export function decodeLearnerRequest(
     raw: null,
     receivedMs: member.world.clock.monotonicMs(),
     largeBytes: 0,
-    sizeBytes: forwardedSizeBytes(packet.body.length, identities) + stepOverheadBytes(record),
+    sizeBytes: forwardedSizeBytes(packet.body.length, identities) + overheadBytes(record, identities),
     reservation: null,
     awaitsCommit: true,
     txn: null,

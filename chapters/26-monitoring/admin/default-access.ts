@@ -4,6 +4,7 @@
  * Apache's server has no such restriction.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
+import { PathSet } from '#01-data-model/memory/path-set.js';
 import { CONFIG_PATH } from '#01-data-model/znode/reserved-paths.js';
 import type { Identities } from '#03-acl/access-control.js';
 import { ipIdentity } from '#03-acl/auth-providers.js';
@@ -57,8 +58,8 @@ function withinPermissions({ method, run }: AdminCommand): AdminCommand['run'] {
 function mayReadAll({ access, tree }: ZooKeeperServer, ids: Identities): boolean {
   const acls = [...tree.acls.entries()].map(({ acl }) => acl);
   const shown = acls.filter((acl) => access.permits(acl, Perms.admin, ids)).flat();
-  const known = new Set([...ids.map(({ id }) => id), ...shown.map(({ id }) => id.id)]);
-  const revealsHash = acls.flat().some(({ id }) => id.scheme === 'digest' && !known.has(id.id));
+  const known = new PathSet([...ids, ...shown.map(({ id }) => id)].map(({ id }) => id ?? ''));
+  const revealsHash = acls.flat().some(({ id }) => id.scheme === 'digest' && !known.has(id.id ?? ''));
   return !revealsHash && acls.every((acl) => access.permits(acl, Perms.read, ids));
 }
 

@@ -4,6 +4,7 @@
  *
  * @apache server.admin.JsonOutputter
  */
+import { PathMap } from '#01-data-model/path-map.js';
 import { formatDecimal } from '#26-monitoring/four-letter-words/text-format.js';
 import { printableJson } from '#runtime/printable.js';
 
@@ -24,7 +25,7 @@ export function formatJson(value: unknown, indent = ''): string {
   if (value instanceof Decimal) return formatDecimal(value.value);
   if (Array.isArray(value)) return `[${value.map((item) => ` ${formatJson(item, indent)}`).join(',')} ]`;
   const inner = `${indent}  `;
-  const entries = value instanceof Map ? [...value] : Object.entries(value);
+  const entries = value instanceof Map || value instanceof PathMap ? [...value] : Object.entries(value);
   const lines = entries.map(([name, item]) => `${inner}${quote(String(name))} : ${formatJson(item, inner)}`);
   return lines.length === 0 ? '{ }' : `{\n${lines.join(',\n')}\n${indent}}`;
 }

@@ -24,7 +24,7 @@ import { interestOps, operationName } from '#26-monitoring/four-letter-words/con
 import { dataDirs, directorySizes } from '#26-monitoring/four-letter-words/server-commands.js';
 import { formatJavaAddress } from '#26-monitoring/four-letter-words/text-format.js';
 import { TraceMask } from '#26-monitoring/four-letter-words/trace-mask.js';
-import { watches } from '#26-monitoring/four-letter-words/watch-commands.js';
+import { groupWatchesByPath, groupWatchesBySession } from '#26-monitoring/four-letter-words/watch-commands.js';
 import { type MetricsSource, memberMetrics, metrics } from '#26-monitoring/metrics.js';
 import { groupByKey } from '#runtime/group-by-key.js';
 
@@ -65,10 +65,8 @@ export function stateCommands(process: ProcessView, source: MetricsSource): read
       num_paths: data.pathCount,
       num_total_watches: data.watchCount,
     })),
-    command(['watches', 'wchc'], (server) => ({
-      session_id_to_watched_paths: groupByKey([...watches(server)].map(([path, session]) => [session, path] as const)),
-    })),
-    command(['watches_by_path', 'wchp'], (server) => ({ path_to_session_ids: groupByKey(watches(server)) })),
+    command(['watches', 'wchc'], (server) => ({ session_id_to_watched_paths: groupWatchesBySession(server) })),
+    command(['watches_by_path', 'wchp'], (server) => ({ path_to_session_ids: groupWatchesByPath(server) })),
     command(['connection_stat_reset', 'crst'], (server) => {
       resetConnectionStats(server);
       return {};

@@ -5,12 +5,16 @@
  * @apache server.command.WatchCommand
  */
 
+import { PathMap } from '#01-data-model/path-map.js';
 import type { Watcher } from '#02-watch/watch-manager.js';
 import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
 import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
 import { joinLines } from '#26-monitoring/four-letter-words/text-format.js';
 import { groupByKey } from '#runtime/group-by-key.js';
 import { printable } from '#runtime/printable.js';
+
+/** Zoowalk only: the fraction of the heap that a reply may take. It is copied several times on its way out. */
+const MAX_LIST = 1 / 5;
 
 export function formatWatchSummary({ watches: { data } }: MonitoredServer): string {
   return joinLines([
@@ -19,27 +23,33 @@ export function formatWatchSummary({ watches: { data } }: MonitoredServer): stri
   ]);
 }
 
-export function formatWatchesByPath(server: MonitoredServer): string {
-  return formatGroups([...watches(server)].map(([path, session]) => [path, `0x${hex(session)}`]));
-}
+export const formatWatchesByPath = (server: MonitoredServer): string =>
+  formatGroups([...groupWatchesByPath(server)].map(([path, sessions]) => [path, ...sessions.map(formatSession)]));
 
-export function formatWatchesBySession(server: MonitoredServer): string {
-  return formatGroups([...watches(server)].map(([path, session]) => [`0x${hex(session)}`, path]));
-}
+export const formatWatchesBySession = (server: MonitoredServer): string =>
+  formatGroups([...groupWatchesBySession(server)].map(([session, paths]) => [formatSession(session), ...paths]));
 
-/** Yields a pair for every data watch. */
-export function* watches({
-  watches: { data },
-  cnxns: { connections },
-}: MonitoredServer): Iterable<[path: string, session: SessionId]> {
+export function groupWatchesByPath({ watches, cnxns: { connections } }: MonitoredServer): PathMap<SessionId[]> {
   const sessionOf = new Map<Watcher, SessionId>(connections.map((each) => [each, each.session?.id ?? NO_SESSION]));
-  for (const [path, watchers] of data.entries()) {
-    for (const watcher of watchers.keys()) yield [path, sessionOf.get(watcher) ?? NO_SESSION];
+  const byPath = new PathMap<SessionId[]>();
+  for (const [path, watchers] of watches.data.entries()) {
+    const sessions = [...watchers.keys()].map((watcher) => sessionOf.get(watcher) ?? NO_SESSION);
+    byPath.set(path, sessions);
   }
+  return byPath;
 }
+
+/** @throws {RangeError} if the list is too long: it repeats each path for each session, whereas the watches share it */
+export function groupWatchesBySession(server: MonitoredServer): Map<SessionId, string[]> {
+  const byPath = [...groupWatchesByPath(server)];
+  const characters = byPath.reduce((sum, [path, sessions]) => sum + path.length * sessions.length, 0);
+  if (characters > MAX_LIST * (server.world.heapBytes ?? Number.POSITIVE_INFINITY))
+    throw new RangeError(`the watches by session take ${characters} characters, too many for this heap: use wchp`);
+  return groupByKey(byPath.flatMap(([path, sessions]) => sessions.map((session) => [session, path] as const)));
+}
+
+const formatSession = (id: SessionId): string => `0x${hex(id)}`;
 
 /** A watch's path is not validated, so it can contain line breaks. */
-function formatGroups(pairs: readonly (readonly [group: string, member: string])[]): string {
-  const groups = [...groupByKey(pairs)].map(([group, members]) => [group, ...members].map(printable).join('\n\t'));
-  return joinLines([...groups, '']);
-}
+const formatGroups = (groups: readonly string[][]): string =>
+  joinLines([...groups.map((lines) => lines.map(printable).join('\n\t')), '']);

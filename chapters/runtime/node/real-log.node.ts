@@ -49,6 +49,7 @@ export class RealLog implements Log {
   private readonly usesStderr: boolean;
   private readonly maxUnsentBytes = MAX_UNSENT * heapLimitBytes();
   private dropped = { audit: 0, other: 0 };
+  private userName: string | undefined;
 
   constructor(options: RealLogOptions = {}) {
     this.minLevel = LEVELS.indexOf(options.level ?? 'info');
@@ -80,7 +81,8 @@ export class RealLog implements Log {
   audit(event: AuditEvent): void {
     RealLog.hasAudited = true;
     if (this.drops('audit')) return;
-    const eventWithUser = { ...event, user: event.user ?? processUserName() };
+    this.userName ??= processUserName();
+    const eventWithUser = { ...event, user: event.user ?? this.userName };
     if (this.isJson) this.writeJson('audit', eventWithUser);
     else this.write(`${linePrefix('audit')}${formatAuditEvent(eventWithUser)}\n`);
   }

@@ -10,6 +10,7 @@ import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import { formatWatchesByPath, formatWatchesBySession } from '#26-monitoring/four-letter-words/watch-commands.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { createRequest, setDataRequest } from '#tests/clients/requests.js';
@@ -151,6 +152,17 @@ describe('the memory budget closes only the connection that holds the most', () 
       (_, client, mebibytes) => client.send('exists', ...times(mebibytes, (i) => watchOf(`/${i}`.padEnd(MIB / 2)))),
     ],
     [
+      'persistent watches on znodes that have since been deleted',
+      async ({ zoo, other }, client, mebibytes) => {
+        for (const path of times(mebibytes, (i) => `/${i}`.padEnd(MIB / 2, 'n'))) {
+          await zoo.settle(other.create(path));
+          client.send('addWatch', { path, mode: 1 });
+          await zoo.simulation.runFor(100);
+          await zoo.settle(other.delete(path));
+        }
+      },
+    ],
+    [
       'an unfinished request',
       (_, client, mebibytes) => {
         const start = Buffer.alloc((mebibytes * MIB) / 2);
@@ -282,6 +294,33 @@ test('reads that wait behind a write share an ACL that has grown meanwhile, each
   const secretOf = ({ bodies }: SimulatedRawClient) =>
     GetACLResponse.read(bodies.at(-1) as BinaryInputArchive).acl?.[1]?.id.id?.slice(200_000);
   expect([reader.isClosed, secretOf(owner), secretOf(reader)]).toEqual([false, ':hash', ':x']);
+});
+
+test('`wchc` refuses a list that repeats shared paths beyond a fifth of the heap, and `wchp` still answers', async () => {
+  const { zoo, server, other, open } = await start();
+  const path = await zoo.settle(other.create('/'.padEnd(MIB / 2, 'n')));
+  const watchFrom = async (count: number) => {
+    for (let i = 0; i < count; i++) (await open('watcher')).send('exists', { path, watch: true });
+    await zoo.simulation.runFor(100);
+  };
+  await watchFrom(8);
+  expect(formatWatchesBySession(server).split(path)).toHaveLength(1 + 8);
+  await watchFrom(1);
+  expect(() => formatWatchesBySession(server)).toThrow('use wchp');
+  expect(formatWatchesByPath(server).match(/0x/g)).toHaveLength(9);
+});
+
+// Otherwise a follower would forward a thousand of them, and its ACKs would wait behind seconds of the leader's work.
+test('a short request whose `auth` entries expand takes the room of a long one', async () => {
+  const { zoo, server, open } = await start();
+  const client = await open('client');
+  client.send('auth', ...times(60, (i) => ({ type: 0, scheme: 'digest', auth: Buffer.from(`${i}:x`) })));
+  const acl = times(200, (i) => ({ perms: 31 + 32 * i, id: { scheme: 'auth', id: '' } }));
+  zoo.machine.disk.faults.syncMs = [500, 500];
+  client.send('setACL', ...times(30, () => ({ path: '/missing', acl, version: -1 })));
+  await zoo.simulation.runFor(100);
+  expect(server.state.inProcess.count).toBe(11);
+  await zoo.simulation.runUntil(() => client.replies.length === 60 + 30);
 });
 
 test('the budget shrinks as the tree grows', async () => {

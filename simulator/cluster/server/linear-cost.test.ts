@@ -4,9 +4,14 @@ import { expect, test } from 'vitest';
 import { DataNode } from '#01-data-model/data-node.js';
 import { nodeDigest } from '#01-data-model/digest/tree-digest.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';
+import { AccessControl } from '#03-acl/access-control.js';
 import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import type { AdminRequest } from '#26-monitoring/admin/admin-command.js';
+import { restrictByDefault } from '#26-monitoring/admin/default-access.js';
+import { formatWatchesByPath } from '#26-monitoring/four-letter-words/watch-commands.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { createRequest, deleteRequest, setDataRequest } from '#tests/clients/requests.js';
 import { SimulatedRawClient } from '#tests/clients/simulated-raw-client.js';
@@ -131,6 +136,76 @@ test('the digest reads long data once, however many nodes change in turn', () =>
   expect(digests()).toEqual(before);
 });
 
+test.each([0, 600])('beside %i others, a repeated ephemeral znode leaves no tombstones in a Map', async (count) => {
+  const { client, settle } = await start();
+  client.send('create', ...repeated(count, createRequest('/n', { flags: CreateMode.ephemeralSequential })));
+  await settle();
+  const pair = [
+    { type: OpCode.create, record: createRequest('/lock', { flags: CreateMode.ephemeral }) },
+    { type: OpCode.delete, record: deleteRequest('/lock') },
+  ];
+  const tombstones = await measure(
+    Map.prototype,
+    'delete',
+    // The map of all sessions counts as large, however few there are now.
+    (map: Map<unknown, unknown>, key: unknown) => Number(map.has(key) && (map.size > 512 || typeof key === 'bigint')),
+    () => {
+      client.send('multi', repeated<MultiStep>(100, ...pair));
+      return settle();
+    },
+  );
+  expect(tombstones).toBeLessThan(10);
+});
+
+test('a short ACL with a long ID is checked once per request', async () => {
+  const { client, settle } = await start();
+  const acl = [{ perms: 1, id: { scheme: 'digest', id: `${'u'.repeat(1000)}:x` } }];
+  client.send('create', createRequest('/closed', { acl }));
+  await settle();
+  const checks = await measure(
+    AccessControl.prototype,
+    'permits',
+    () => 1,
+    () => {
+      client.send('multiRead', repeated(50, { type: OpCode.getData, record: { path: '/closed', watch: false } }));
+      return settle();
+    },
+  );
+  expect(checks).toBe(1);
+});
+
+test("no set is keyed by an ACL's permissions, which a client could make collide", async () => {
+  const { client, settle } = await start();
+  const acl = [0x7001, 0x7002].map((perms) => ({ perms, id: { scheme: 'auth', id: '' } }));
+  const keys = await measure(
+    Set.prototype,
+    'add',
+    (_, key: unknown) => Number(key === 0x7001),
+    () => {
+      client.send('auth', { type: 0, scheme: 'digest', auth: Buffer.from('user:secret') });
+      client.send('create', createRequest('/a', { acl }));
+      return settle();
+    },
+  );
+  expect(keys).toBe(0);
+});
+
+test("the default admin server's guard keeps no long ACL ID in a plain set", async () => {
+  const { zoo, client, settle } = await start();
+  const acl = [{ perms: 31, id: { scheme: 'digest', id: `${'u'.repeat(17_000)}:x` } }];
+  client.send('setACL', { path: '/', acl, version: -1 });
+  await settle();
+  const { run } = restrictByDefault({ names: ['snapshot'], method: 'GET', requiresAuth: true, run: () => ({}) }, []);
+  const request = { host: '127.0.0.1', identities: acl.map(({ id }) => id) } as unknown as AdminRequest;
+  const longKeys = await measure(
+    Set.prototype,
+    'add',
+    (_, key: unknown) => Number(typeof key === 'string' && key.length > 16_383),
+    async () => expect(await run(zoo.server as ZooKeeperServer, request)).toEqual({}),
+  );
+  expect(longKeys).toBe(0);
+});
+
 test.each([
   [Set.prototype, 'add'],
   [Map.prototype, 'set'],
@@ -141,14 +216,16 @@ test.each([
   const longKeys = await measure(
     prototype,
     name,
-    // One request's ACL has few such keys, and its duplicates are dropped through a temporary map.
-    (_, key: unknown) => (typeof key === 'string' && key.length > 16_383 && !key.startsWith('1 digest:') ? 1 : 0),
+    // One ACL has few such keys, so it may have maps of its own.
+    (_, key: unknown) => (typeof key === 'string' && key.length > 16_383 && !key.endsWith(':x') ? 1 : 0),
     async () => {
       client.send('create', createRequest(long, { flags: CreateMode.ephemeral, acl }));
       client.send('createContainer', createRequest(`${long}-container`, { flags: CreateMode.container }));
       client.send('multi', [`/zookeeper/quota${long}`, `/zookeeper/quota${long}/zookeeper_limits`].map(create));
       client.send('getData', { path: long, watch: true });
       client.send('addWatch', { path: long, mode: 0 });
+      await settle();
+      expect(formatWatchesByPath(zoo.server as ZooKeeperServer)).toContain(long);
       client.send('closeSession', null);
       await settle();
       await zoo.settle(zoo.restart());
