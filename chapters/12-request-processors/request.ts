@@ -88,13 +88,15 @@ const STEP_OVERHEAD_BYTES = 512;
 
 /** Each `auth` entry of an ACL becomes such an object for each of the client's identities. */
 const ACL_ENTRY_BYTES = 100;
+const NO_ACL: readonly ACL[] = [];
 
 /** What the byte budgets add for a decoded request that grows when it is prepared. */
 export function overheadBytes(record: unknown, identities: Identities): number {
   if (Array.isArray(record))
     return record.reduce((sum, step) => sum + STEP_OVERHEAD_BYTES + overheadBytes(step.record, identities), 0);
-  const authCount = (record as { acl?: ACL[] | null } | null)?.acl?.filter(({ id }) => id.scheme === 'auth').length;
-  return authCount ? authCount * forwardedSizeBytes(ACL_ENTRY_BYTES * identities.length, identities) : 0;
+  let authCount = 0;
+  for (const { id } of (record as { acl?: ACL[] | null } | null)?.acl ?? NO_ACL) if (id.scheme === 'auth') authCount++;
+  return authCount === 0 ? 0 : authCount * forwardedSizeBytes(ACL_ENTRY_BYTES * identities.length, identities);
 }
 
 export interface Reservation {

@@ -183,7 +183,22 @@ function digestOf(node: DataNode): number {
   return finishCrc32(node.checksumStat(shortDataCrc ?? updatePathAndData(node.path, node.data)));
 }
 
+/** Caches the CRC of the path and data, because the most common change affects only a parent's stat. */
 function updatePathAndData(path: string, data: Uint8Array | null): number {
+  if (data === newer.data && path === newer.path) return newer.crc;
+  [newer, older] = [older, newer];
+  if (data === newer.data && path === newer.path) return newer.crc;
+  newer.path = path;
+  newer.data = data;
+  newer.crc = crcOf(path, data);
+  return newer.crc;
+}
+
+/** Two cache entries: one for a child that is created or deleted, and one for its parent. */
+let newer: { path: string | null; data: Uint8Array | null; crc: number } = { path: null, data: null, crc: 0 };
+let older: typeof newer = { path: null, data: null, crc: 0 };
+
+function crcOf(path: string, data: Uint8Array | null): number {
   if (data === null) return updatePath(CRC32_START, path);
   const isLong = data.length > MAX_SLAB_DATA_BYTES;
   const cached = isLong ? longDataCrcs.get(data) : undefined;
@@ -193,7 +208,7 @@ function updatePathAndData(path: string, data: Uint8Array | null): number {
   return crc;
 }
 
-/** A short request that creates or deletes a child changes only the parent's stat, and must not cost a pass over its data. */
+/** Short requests that take turns among several large parents must not each cost a pass over a parent's data. */
 const longDataCrcs = new WeakMap<Uint8Array, { readonly path: string; readonly crc: number }>();
 
 /** The root is hashed as the empty string, the part of "/x" before the slash. */
