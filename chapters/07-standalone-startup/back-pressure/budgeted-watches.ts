@@ -7,6 +7,7 @@
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { PathSet } from '#01-data-model/memory/path-set.js';
+import { PathMap } from '#01-data-model/path-map.js';
 import { TreeWatches, type Watcher, WatchManager, WatchMode } from '#02-watch/watch-manager.js';
 import type { EventLimit } from '#07-standalone-startup/back-pressure/event-limit.js';
 
@@ -55,6 +56,7 @@ class BudgetedManager extends WatchManager {
   readonly #events: EventLimit;
   readonly #onGrowth: (watcher: Watcher) => void;
   #addedCount = 0;
+  #hasHadRecursive = false;
 
   constructor(tree: DataTree, events: EventLimit, onGrowth: (watcher: Watcher) => void) {
     super();
@@ -69,6 +71,7 @@ class BudgetedManager extends WatchManager {
     mode: number = WatchMode.standard,
   ): void {
     if (watcher.isClosed) return;
+    this.#hasHadRecursive ||= mode === WatchMode.recursive;
     // The root is also stored under "".
     const treePath = path && this.#tree.get(path)?.path;
     super.add(treePath ?? path, watcher, mode);
@@ -79,7 +82,10 @@ class BudgetedManager extends WatchManager {
   }
 
   override trigger(...event: Parameters<WatchManager['trigger']>): ReadonlySet<Watcher> {
-    if (this.isEmpty) return super.trigger(...event);
+    // Most changes concern no watcher, and reading the clock would slow them down.
+    const table = this.entries();
+    const isUnwatched = !this.#hasHadRecursive && table instanceof PathMap && !table.has(event[0]);
+    if (this.isEmpty || isUnwatched) return super.trigger(...event);
     return this.#events.fire(this, event[0], () => super.trigger(...event));
   }
 }
