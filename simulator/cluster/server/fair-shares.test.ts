@@ -368,7 +368,7 @@ describe('with audit logging', () => {
     return pipe;
   }
 
-  test('a connection waits once 1/32 of the heap is unread, the others go on, and every write is logged', async () => {
+  test('a backlog of records pauses its writer but no other client, and every write is logged', async () => {
     const { zoo, other, open } = await start({ auditEnabled: true }, 64 * MIB);
     const pipe = stallLog(zoo);
     const flooder = await open('flooder');
