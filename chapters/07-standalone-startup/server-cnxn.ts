@@ -22,13 +22,20 @@ import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { type ClientLimits, TooManyLargeRequestsError } from '#07-standalone-startup/back-pressure/client-limits.js';
+import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 import { FlowControl } from '#07-standalone-startup/back-pressure/flow-control.js';
 import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
 import type { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { CnxnAuth } from '#07-standalone-startup/connection/cnxn-auth.js';
-import { CnxnOutput } from '#07-standalone-startup/connection/cnxn-output.js';
+import {
+  CnxnOutput,
+  ERROR_OFFSET,
+  LENGTH_BYTES,
+  REPLY_HEADER_BYTES,
+  ZXID_OFFSET,
+} from '#07-standalone-startup/connection/cnxn-output.js';
 import { CnxnStats } from '#07-standalone-startup/connection/cnxn-stats.js';
 import { answerFourLetterWord } from '#07-standalone-startup/connection/four-letter-reply.js';
 import type { FourLetterResponse, MonitoredConnection } from '#07-standalone-startup/connection/four-letter-words.js';
@@ -81,6 +88,7 @@ export interface CnxnRegistry {
   readonly outputPool: OutputPool;
   readonly memory: MemoryBudget;
   readonly timeShare: TimeShare;
+  readonly events: EventQueue;
   /** Has the connection's `flush` called before the current event loop turn ends. */
   scheduleFlush(cnxn: ServerCnxn): void;
   /** Has the connection's `resumeIfReady` called after each batch, until it succeeds. */
@@ -89,12 +97,6 @@ export interface CnxnRegistry {
   startSessionlessTimer(cnxn: ServerCnxn): void;
   remove(cnxn: ServerCnxn): void;
 }
-
-// A reply frame starts with its length, xid, zxid and error code.
-const LENGTH_BYTES = 4;
-const ZXID_OFFSET = 8;
-const ERROR_OFFSET = 16;
-const REPLY_HEADER_BYTES = 20;
 
 export class ServerCnxn implements Requester, Watcher, ConnectionHandler, MonitoredConnection {
   /** Null until the handshake is done. */
@@ -138,7 +140,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.parser = new RequestParser(this, server.config.juteMaxBufferBytes);
     this.input = new BinaryInputArchive(NO_BYTES, 0, 0, server.maxElementBytes);
     this.output = new CnxnOutput(connection, cnxns.outputPool, cnxns.memory);
-    this.flow = new FlowControl(this, connection, this.parser, server.limits, cnxns.timeShare);
+    this.flow = new FlowControl(this, connection, this.parser, server.limits, cnxns);
   }
 
   get remote(): Connection['remote'] {
@@ -296,7 +298,9 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     archive.patchLong(frameStart + ZXID_OFFSET, zxid);
     const sizeBytes = this.output.endFrame();
     this.server.stats.recordResponseSize(sizeBytes, isWatchEvent);
-    this.sendFrame();
+    // A reply must not overtake the events of earlier changes.
+    if (this.cnxns.events.isBehind) this.cnxns.events.sendInOrder(this.output, () => this.sendFrame());
+    else this.sendFrame();
   }
 
   onReplied(request: Request, lastZxid: Zxid): void {
@@ -349,6 +353,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
       this.flush();
       this.cnxns.memory.update(this);
       this.resumeIfReady();
+      return this.output.sendMore?.();
     });
   }
 
@@ -357,6 +362,11 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   closeAfterReplies(): void {
     if (this.isClosing) return;
     this.isClosing = true;
+    if (this.cnxns.events.isBehind && this.session) this.cnxns.events.push(() => this.endOutput());
+    else this.endOutput();
+  }
+
+  private endOutput(): void {
     this.flush();
     if (this.isClosed) return;
     this.output.end();

@@ -20,7 +20,6 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { BudgetedWatches } from '#07-standalone-startup/back-pressure/budgeted-watches.js';
 import { ClientLimits } from '#07-standalone-startup/back-pressure/client-limits.js';
-import { EventLimit } from '#07-standalone-startup/back-pressure/event-limit.js';
 import { maxElementBytes, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import {
   type FourLetterResponse,
@@ -95,8 +94,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.serverId = serverId;
     this.cnxns = cnxns;
     this.database = database;
-    const events = new EventLimit(world, cnxns.timeShare);
-    this.watches = new BudgetedWatches(database.tree, events, (cnxn) => cnxns.memory.update(cnxn as ServerCnxn));
+    this.watches = new BudgetedWatches(database.tree, cnxns.events, (cnxn) => cnxns.memory.update(cnxn as ServerCnxn));
     this.stats = cnxns.stats;
     this.maxElementBytes = maxElementBytes(config);
     this.access = new BoundedAccessControl(config);

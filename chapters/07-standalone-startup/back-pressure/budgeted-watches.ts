@@ -1,15 +1,16 @@
 /**
- * Zoowalk only: the server's watches as the `MemoryBudget` and the `EventLimit` need them. A one-shot watch on an existing
+ * Zoowalk only: the server's watches as the `MemoryBudget` and the `EventQueue` need them. A one-shot watch on an existing
  * znode shares the tree's copy of its path. Sizes are estimates for V8 on 64 bits.
  *
  * A learner's watch manager may lack `budgetedPathsOf`, or use a plain `Set`. Only its watched paths are counted then. It
- * may also have members of any name, so the subclass has only `#` fields.
+ * may also have members of any name, so the subclasses have only `#` fields.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { PathSet } from '#01-data-model/memory/path-set.js';
-import { PathMap } from '#01-data-model/path-map.js';
-import { TreeWatches, type Watcher, WatchManager, WatchMode } from '#02-watch/watch-manager.js';
-import type { EventLimit } from '#07-standalone-startup/back-pressure/event-limit.js';
+import { TreeWatches, type Watcher, type WatcherType, WatchManager, WatchMode } from '#02-watch/watch-manager.js';
+import type { ACL } from '#05-jute/records/data.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
+import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 
 const WATCH_BYTES = 100;
 const WATCHED_PATH_BYTES = 190;
@@ -19,12 +20,34 @@ const SLICE_WATCHES = 1000;
 export class BudgetedWatches extends TreeWatches {
   override readonly data: WatchManager;
   override readonly children: WatchManager;
+  readonly #events: EventQueue;
 
   /** @param onGrowth called now and then while a watcher adds watches */
-  constructor(tree: DataTree, events: EventLimit, onGrowth: (watcher: Watcher) => void) {
+  constructor(tree: DataTree, events: EventQueue, onGrowth: (watcher: Watcher) => void) {
     super();
+    this.#events = events;
     this.data = new BudgetedManager(tree, events, onGrowth);
     this.children = new BudgetedManager(tree, events, onGrowth);
+  }
+
+  override nodeCreated(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void {
+    this.#events.fire(() => super.nodeCreated(path, zxid, acl, parentAcl), path, acl, parentAcl);
+  }
+
+  override nodeDeleted(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void {
+    this.#events.fire(() => super.nodeDeleted(path, zxid, acl, parentAcl), path, acl, parentAcl);
+  }
+
+  override dataChanged(path: string, zxid: Zxid, acl: ACL[] | null): void {
+    this.#events.fire(() => super.dataChanged(path, zxid, acl), path, acl);
+  }
+
+  override contains(path: string, type: WatcherType, watcher: Watcher): boolean {
+    return this.#events.finds(() => super.contains(path, type, watcher));
+  }
+
+  override remove(path: string, type: WatcherType, watcher: Watcher): boolean {
+    return this.#events.finds(() => super.remove(path, type, watcher));
   }
 
   /** The memory of the tables of watched paths, which belongs to no single watcher. */
@@ -53,12 +76,11 @@ export class BudgetedWatches extends TreeWatches {
 
 class BudgetedManager extends WatchManager {
   readonly #tree: DataTree;
-  readonly #events: EventLimit;
+  readonly #events: EventQueue;
   readonly #onGrowth: (watcher: Watcher) => void;
   #addedCount = 0;
-  #hasHadRecursive = false;
 
-  constructor(tree: DataTree, events: EventLimit, onGrowth: (watcher: Watcher) => void) {
+  constructor(tree: DataTree, events: EventQueue, onGrowth: (watcher: Watcher) => void) {
     super();
     this.#tree = tree;
     this.#events = events;
@@ -71,7 +93,11 @@ class BudgetedManager extends WatchManager {
     mode: number = WatchMode.standard,
   ): void {
     if (watcher.isClosed) return;
-    this.#hasHadRecursive ||= mode === WatchMode.recursive;
+    if (mode !== WatchMode.standard) this.#events.persistentWatchers.add(watcher);
+    if (this.#events.isBehind) {
+      this.#events.push(() => this.add(path, watcher, mode), path.length);
+      return;
+    }
     // The root is also stored under "".
     const treePath = path && this.#tree.get(path)?.path;
     super.add(treePath ?? path, watcher, mode);
@@ -79,14 +105,6 @@ class BudgetedManager extends WatchManager {
     const paths = treePath === undefined || mode !== WatchMode.standard ? pathsOf(this, watcher) : undefined;
     if (paths instanceof PathSet) paths.countBytes(path);
     if (++this.#addedCount % SLICE_WATCHES === 0) this.#onGrowth(watcher);
-  }
-
-  override trigger(...event: Parameters<WatchManager['trigger']>): ReadonlySet<Watcher> {
-    // Most changes concern no watcher, and reading the clock would slow them down.
-    const table = this.entries();
-    const isUnwatched = !this.#hasHadRecursive && table instanceof PathMap && !table.has(event[0]);
-    if (this.isEmpty || isUnwatched) return super.trigger(...event);
-    return this.#events.fire(this, event[0], () => super.trigger(...event));
   }
 }
 

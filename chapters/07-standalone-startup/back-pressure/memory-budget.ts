@@ -39,13 +39,14 @@ export interface MemoryHolder extends Watcher {
 interface BudgetedServer {
   readonly tree: DataTree;
   readonly watches: BudgetedWatches;
+  readonly cnxns: { readonly events: { readonly sizeBytes: number } };
   readonly chain: Pick<RequestChain, 'sessions' | 'localSessions'>;
 }
 
 export class MemoryBudget {
   /** Null while no server is serving. */
   server: BudgetedServer | null = null;
-  private readonly heapBytes: number;
+  readonly heapBytes: number;
   private readonly log: World['log'];
   private readonly holders: () => readonly MemoryHolder[];
   private readonly referenceCounts = new Map<Uint8Array, number>();
@@ -127,7 +128,8 @@ export class MemoryBudget {
   private get limitBytes(): number {
     const { server, heapBytes } = this;
     const storedBytes = server ? treeBytesOf(server.tree) + SESSION_BYTES * sessionCountOf(server) : 0;
-    return Math.max(MIN_BUDGET * heapBytes, USABLE_HEAP * heapBytes - storedBytes - (this.log.unsentBytes ?? 0));
+    const queuedBytes = (server?.cnxns.events.sizeBytes ?? 0) + (this.log.unsentBytes ?? 0);
+    return Math.max(MIN_BUDGET * heapBytes, USABLE_HEAP * heapBytes - storedBytes - queuedBytes);
   }
 }
 

@@ -33,7 +33,7 @@ test.each([1, 2, 3, 4, 5])(
         if (random.withProbability(0.2)) archive.truncate(position, lengthBytes);
         else expected.writeBuffer(data);
       }
-      for (const chunk of archive.chunks(Buffer.from(archive.bytes()))) queue.push(chunk);
+      for (const chunk of archive.chunks()) queue.push(chunk);
       archive.reset();
       if (random.withProbability(0.3)) socket.unsentBytes = 0;
       queue.send();

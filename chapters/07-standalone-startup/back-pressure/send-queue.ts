@@ -43,7 +43,7 @@ export class SendQueue {
   }
 
   clear(): void {
-    while (this.chunks.length > 0) this.dequeue(Number.POSITIVE_INFINITY);
+    while (this.chunks.length > 0) this.dequeue();
   }
 
   /** Coalesces small chunks, since a system call for each would cost more than the copy. */
@@ -60,7 +60,7 @@ export class SendQueue {
     return Buffer.concat(parts);
   }
 
-  private dequeue(maxBytes: number): Uint8Array {
+  dequeue(maxBytes = Number.POSITIVE_INFINITY): Uint8Array {
     const chunk = this.chunks.peek() as Uint8Array;
     const part = chunk.subarray(this.headOffsetBytes, this.headOffsetBytes + maxBytes);
     this.lengthBytes -= part.length;
@@ -70,6 +70,7 @@ export class SendQueue {
       this.memory.release(chunk);
       this.headOffsetBytes = 0;
     }
-    return part;
+    // The budget recognizes a shared chunk by its identity.
+    return part.length === chunk.length ? chunk : part;
   }
 }

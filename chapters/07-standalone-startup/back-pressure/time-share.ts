@@ -44,7 +44,7 @@ export class TimeShare {
     this.wait(() => this.run(step));
   }
 
-  /** Queues work for a later turn. Call it only while this one is used up. */
+  /** Queues work for a later turn. Call it only while this one is used up, or a long job is waiting. */
   wait(run: () => void): void {
     this.waiting.push(run);
   }

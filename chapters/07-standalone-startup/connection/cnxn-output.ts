@@ -2,7 +2,6 @@
  * The frames that one connection has yet to send. They collect in a pooled buffer until `flush`, which normally passes
  * them to the socket in one write. If the client reads slowly, they wait in a `SendQueue`.
  */
-import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
 import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
@@ -14,15 +13,23 @@ export const PAUSE_ABOVE_BYTES = 0x10_0000;
 const FLUSH_ABOVE_BYTES = 0x4_0000;
 /** A socket would keep all of a longer write in memory until its last byte is sent, and TLS would encrypt it at once. */
 const MAX_DIRECT_WRITE_BYTES = 2 * FLUSH_ABOVE_BYTES;
-const LENGTH_BYTES = 4;
 /** A view, and its entries in the queue and the budget. */
 const CHUNK_OVERHEAD_BYTES = 160;
+
+// A reply frame starts with its length, xid, zxid and error code.
+export const LENGTH_BYTES = 4;
+export const XID_OFFSET = 4;
+export const ZXID_OFFSET = 8;
+export const ERROR_OFFSET = 16;
+export const REPLY_HEADER_BYTES = 20;
 
 export class CnxnOutput {
   /** The archive's `position` and `lengthBytes` at the start of the current frame. */
   frameStart = 0;
   private lengthBeforeFrameBytes = 0;
   isFlushScheduled = false;
+  /** Sends the next piece of a long reply to a four-letter word. @returns true if the socket has room for another */
+  sendMore: (() => boolean) | null = null;
   private readonly connection: Connection;
   private readonly pool: OutputPool;
   private readonly memory: MemoryBudget;
@@ -30,6 +37,8 @@ export class CnxnOutput {
   private buffered: ReplyArchive | null = null;
   /** Most connections never need one. */
   private queue: SendQueue | null = null;
+  /** The replies that wait in the `EventQueue`. */
+  private held: SendQueue | null = null;
   private endsWhenSent = false;
   private isDiscarding = false;
 
@@ -54,9 +63,9 @@ export class CnxnOutput {
     return this.buffered !== null && this.buffered.lengthBytes > FLUSH_ABOVE_BYTES;
   }
 
-  /** Flushed output that is waiting for the client to read it. */
+  /** Output that is held back, or flushed and waiting for the client to read it. */
   get unsentBytes(): number {
-    return this.connection.unsentBytes + (this.queue?.lengthBytes ?? 0);
+    return this.connection.unsentBytes + (this.queue?.lengthBytes ?? 0) + (this.held?.lengthBytes ?? 0);
   }
 
   /** The memory that the output takes, except for the contents of queued chunks, which the budget counts itself. */
@@ -86,12 +95,28 @@ export class CnxnOutput {
     return payloadBytes;
   }
 
+  /** Takes back the frame that has just ended. @returns a function that appends it again, unless it was discarded */
+  holdFrame(): () => boolean {
+    this.held ??= new SendQueue(this.connection, this.memory);
+    const { held } = this;
+    const chunks = this.isDiscarding ? [] : [...this.archive.chunks(this.frameStart)];
+    for (const chunk of chunks) held.push(chunk);
+    this.truncateFrame(0);
+    const count = chunks.length;
+    return () => {
+      if (this.isDiscarding) return false;
+      this.frameStart = this.archive.position;
+      for (let i = 0; i < count; i++) this.archive.writeImmutable(held.dequeue());
+      return true;
+    };
+  }
+
   /** Writes the buffered output to the socket or the send queue. */
   flush(isClosing: boolean): void {
     this.isFlushScheduled = false;
     const archive = this.buffered;
     if (archive === null) return;
-    const isBlocked = this.unsentBytes > 0;
+    const isBlocked = this.unsentBytes > (this.held?.lengthBytes ?? 0);
     // Until the socket drains, output collects in one archive. An archive for each small event would waste most of its memory.
     if (isBlocked && !this.needsFlushNow && !isClosing) return;
     this.buffered = null;
@@ -120,12 +145,12 @@ export class CnxnOutput {
   discard(): void {
     this.isDiscarding = true;
     this.queue?.clear();
+    this.held?.clear();
   }
 
   private enqueue(archive: ReplyArchive): void {
     this.queue ??= new SendQueue(this.connection, this.memory);
-    // Copy to a buffer of the exact size, so that the archive can return to the pool.
-    for (const chunk of archive.chunks(Buffer.from(archive.bytes()))) this.queue.push(chunk);
+    for (const chunk of archive.chunks()) this.queue.push(chunk);
     this.pool.release(archive);
     this.sendQueued();
   }

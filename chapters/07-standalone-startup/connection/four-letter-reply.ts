@@ -1,11 +1,13 @@
 /** Answers a connection that starts with a four-letter word in place of a frame length. */
-import { Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
 import type { Connection, World } from '#00-introduction/world.js';
 import type { MemoryBudget, MemoryHolder } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import type { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
 import type { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
+import type { CnxnOutput } from '#07-standalone-startup/connection/cnxn-output.js';
 import type { CnxnStats } from '#07-standalone-startup/connection/cnxn-stats.js';
 import type { FourLetterResponse } from '#07-standalone-startup/connection/four-letter-words.js';
+import { inPieces } from '#runtime/text-pieces.js';
 
 const WORD_BYTES = 4;
 /** These list every connection, session or watch, so they wait for their turn. */
@@ -25,29 +27,38 @@ interface CommandServer {
 export function answerFourLetterWord(
   server: CommandServer,
   { memory, timeShare }: { readonly memory: MemoryBudget; readonly timeShare: TimeShare },
-  cnxn: MemoryHolder & { readonly parser: RequestParser; readonly stats: CnxnStats },
+  cnxn: MemoryHolder & { readonly output: CnxnOutput; readonly parser: RequestParser; readonly stats: CnxnStats },
   connection: Connection,
 ): boolean {
   const { frame, bufferedBytes } = cnxn.parser;
   cnxn.stats.countReceived(WORD_BYTES);
   const word = frame.buffer.toString('latin1', 0, WORD_BYTES);
-  const send = (text: string): void => {
-    connection.write(Buffer.from(text, 'utf8'));
+  const send = (parts: Iterable<string>): void => {
+    const pieces = inPieces(parts, memory.heapBytes);
+    const sendPiece = (): boolean => {
+      if (cnxn.isClosed) return false;
+      const { done, value } = pieces.next();
+      const isSent = connection.write(value);
+      cnxn.output.sendMore = done ? null : sendPiece;
+      if (done) connection.end();
+      memory.update(cnxn);
+      return isSent && !done;
+    };
     cnxn.stats.countSent();
-    connection.end();
-    memory.update(cnxn);
+    if (sendPiece()) timeShare.run(sendPiece);
   };
   const answer = (argument?: Buffer): boolean => {
     const response = tryExecute(server, word, argument);
-    if (typeof response === 'string') send(response);
-    else if (response !== null) {
+    if (response instanceof Promise) {
       // `echo conf | nc` half-closes the connection before the response is ready.
       connection.allowHalfOpen?.();
-      response.then(send).catch((error) => {
-        server.world.log.warn(`four-letter word ${word} failed`, error);
-        connection.destroy();
-      });
-    }
+      response
+        .then((text) => send([text]))
+        .catch((error) => {
+          server.world.log.warn(`four-letter word ${word} failed`, error);
+          connection.destroy();
+        });
+    } else if (response !== null) send(typeof response === 'string' ? [response] : response);
     return response !== null;
   };
   if (SLOW_WORDS.includes(word)) {

@@ -29,12 +29,12 @@ export type FourLetterWords = ReadonlyMap<string, FourLetterWord>;
  */
 export type FourLetterWord = (server: MonitoredServer | null, argument?: Buffer) => FourLetterResponse;
 
-/** A promise if the command needs disk I/O. */
-export type FourLetterResponse = string | Promise<string>;
+/** A promise if the command needs disk I/O, and a generator if the whole text might not fit in memory. */
+export type FourLetterResponse = string | Promise<string> | Generator<string>;
 
 /** The monitoring view of a server that is serving clients. */
 export interface MonitoredServer {
-  readonly world: Pick<World, 'clock' | 'disk' | 'heapBytes'>;
+  readonly world: Pick<World, 'clock' | 'disk'>;
   readonly config: ServerConfig;
   readonly cnxns: {
     /** The bound port, which the operating system chooses if the configured port is 0. */

@@ -4,7 +4,7 @@
  *
  * Invariant: a buffer that is written here never changes afterward. `DataNode` guarantees that for its data.
  */
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 
 /** Up to this length, copying a buffer is cheaper than tracking a reference to it. */
@@ -57,16 +57,15 @@ export class ReplyArchive extends BinaryOutputArchive {
     while (this.lengthBytes > lengthBytes) this.referencedBytes -= (this.references.pop() as Reference).bytes.length;
   }
 
-  /**
-   * Everything that was written, in order.
-   * @param copied `bytes()`, or a copy of it
-   */
-  *chunks(copied: Buffer): IterableIterator<Uint8Array> {
+  /** Everything that was written after `position` had this value, in order. The archive can be reused afterward. */
+  *chunks(from = 0): IterableIterator<Uint8Array> {
+    const copied = Buffer.from(this.bytes().subarray(from));
     let start = 0;
     for (const { position, bytes } of this.references) {
-      if (position > start) yield copied.subarray(start, position);
+      if (from > 0 && position <= from) continue;
+      if (position - from > start) yield copied.subarray(start, position - from);
       yield bytes;
-      start = position;
+      start = position - from;
     }
     if (copied.length > start) yield copied.subarray(start);
   }

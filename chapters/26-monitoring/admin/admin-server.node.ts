@@ -9,11 +9,9 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { finished, Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
-import type { DiskFile, Log, World } from '#00-introduction/world.js';
+import type { Log, World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { defaultAddress, requestedAddress } from '#26-monitoring/admin/admin-address.js';
 import { type AdminCommand, runCommand } from '#26-monitoring/admin/admin-command.js';
@@ -22,6 +20,7 @@ import { ensembleCommands, type QuorumPeerView } from '#26-monitoring/admin/ense
 import { renderEnsemblePage, SCRIPT, STYLE } from '#26-monitoring/admin/ensemble-page.js';
 import { EnsembleView, type LocalMember } from '#26-monitoring/admin/ensemble-view.js';
 import { formatJson } from '#26-monitoring/admin/format-json.js';
+import { reply, replyInPieces, sendFile } from '#26-monitoring/admin/http-replies.node.js';
 import { parseRequestTarget, type RequestTarget } from '#26-monitoring/admin/request-target.js';
 import { type Restorable, snapshotCommands } from '#26-monitoring/admin/snapshot-commands.js';
 import { stateCommands } from '#26-monitoring/admin/state-commands.js';
@@ -30,7 +29,6 @@ import { DEFAULT_OPTIONS, HttpListener, SERVLET_OPTIONS } from '#26-monitoring/h
 import type { MetricsSource } from '#26-monitoring/metrics.js';
 import { processView } from '#26-monitoring/sources/process-view.node.js';
 import { isLoopback } from '#runtime/network-error.js';
-import { timeoutSignal } from '#runtime/node/real-clock.node.js';
 import { printable } from '#runtime/printable.js';
 import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import { certificateOf, createTlsAcceptor, type TlsAcceptorOptions } from '#security/tls/tls-acceptor.node.js';
@@ -40,7 +38,6 @@ import { TlsKeys } from '#security/tls/tls-keys.node.js';
 const MAX_CONNECTIONS = 100;
 /** The time limit for receiving a whole request, long enough to upload a large snapshot. */
 const MAX_REQUEST_MS = 3_600_000;
-const CHUNK_BYTES = 0x1_0000;
 /** One day, as on Apache's server (AD-30). */
 const HSTS_POLICY = 'max-age=86400; includeSubDomains';
 
@@ -271,48 +268,13 @@ export class AdminServer {
       await sendFile(file, response);
     } else {
       const json = formatJson({ ...fields, command, error: fields?.error ?? error });
-      reply(response, status, { ...headers, 'Content-Type': 'application/json' }, json);
+      await replyInPieces(response, status, { ...headers, 'Content-Type': 'application/json' }, json);
     }
   }
 
   private renderCommandLinks(): string {
     const names = this.dependencies.commands.map(({ names: [name] }) => name).sort();
     return names.map((name) => `<a href="${this.root}/${name}">${name}</a>\n<br/>\n`).join('');
-  }
-}
-
-/** States the length, so that a script on a raw socket sees no chunk sizes, and HEAD has the headers of GET. */
-function reply(response: ServerResponse, status: number, headers: OutgoingHttpHeaders = {}, body = ''): void {
-  response.writeHead(status, { ...headers, 'Content-Length': Buffer.byteLength(body) });
-  const { req: request } = response;
-  if (request.complete || !request.readableDidRead) response.end(body);
-  else response.write(body, () => endAfterUpload(response));
-}
-
-const LINGER_MS = 10_000;
-
-/** Discards the rest of a refused upload. Closing now would reset the connection before many clients read the reply. */
-function endAfterUpload(response: ServerResponse): void {
-  const upload = response.req.removeAllListeners('readable').on('data', () => {});
-  finished(upload, { signal: timeoutSignal(LINGER_MS) }, () => response.end());
-}
-
-/** Streams the file and closes it, even if the client disconnects. */
-async function sendFile(file: DiskFile, response: ServerResponse): Promise<void> {
-  try {
-    await pipeline(Readable.from(readChunks(file)), response);
-  } finally {
-    file.close();
-  }
-}
-
-async function* readChunks(file: DiskFile): AsyncGenerator<Buffer, void> {
-  for (let offset = 0; ; ) {
-    const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-    const readBytes = await file.readAsync(chunk, offset);
-    if (readBytes === 0) return;
-    yield chunk.subarray(0, readBytes);
-    offset += readBytes;
   }
 }
 

@@ -17,17 +17,34 @@ export class Decimal {
   }
 }
 
-/** Unlike `JSON.stringify`, it writes a bigint as a number with full precision. */
-export function formatJson(value: unknown, indent = ''): string {
-  if (typeof value === 'bigint') return String(value);
-  if (typeof value === 'string') return quote(value);
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'null';
-  if (value instanceof Decimal) return formatDecimal(value.value);
-  if (Array.isArray(value)) return `[${value.map((item) => ` ${formatJson(item, indent)}`).join(',')} ]`;
+/** Unlike `JSON.stringify`, it writes a bigint as a number with full precision, and yields the text in parts. */
+export function* formatJson(value: unknown, indent = ''): Generator<string> {
+  if (typeof value === 'bigint') yield String(value);
+  else if (typeof value === 'string') yield quote(value);
+  else if (typeof value !== 'object' || value === null) yield JSON.stringify(value) ?? 'null';
+  else if (value instanceof Decimal) yield formatDecimal(value.value);
+  else if (Array.isArray(value)) yield* formatArray(value, indent);
+  else yield* formatObject(value instanceof Map || value instanceof PathMap ? value : Object.entries(value), indent);
+}
+
+function* formatArray(items: readonly unknown[], indent: string): Generator<string> {
+  yield '[';
+  for (const [index, item] of items.entries()) {
+    yield index === 0 ? ' ' : ', ';
+    yield* formatJson(item, indent);
+  }
+  yield ' ]';
+}
+
+function* formatObject(entries: Iterable<[unknown, unknown]>, indent: string): Generator<string> {
   const inner = `${indent}  `;
-  const entries = value instanceof Map || value instanceof PathMap ? [...value] : Object.entries(value);
-  const lines = entries.map(([name, item]) => `${inner}${quote(String(name))} : ${formatJson(item, inner)}`);
-  return lines.length === 0 ? '{ }' : `{\n${lines.join(',\n')}\n${indent}}`;
+  let isEmpty = true;
+  for (const [name, item] of entries) {
+    yield `${isEmpty ? '{' : ','}\n${inner}${quote(String(name))} : `;
+    yield* formatJson(item, inner);
+    isEmpty = false;
+  }
+  yield isEmpty ? '{ }' : `\n${indent}}`;
 }
 
 /** Jackson writes the digits of an escape in uppercase. */

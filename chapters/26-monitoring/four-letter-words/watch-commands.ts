@@ -13,9 +13,6 @@ import { joinLines } from '#26-monitoring/four-letter-words/text-format.js';
 import { groupByKey } from '#runtime/group-by-key.js';
 import { printable } from '#runtime/printable.js';
 
-/** Zoowalk only: the fraction of the heap that a reply may take. It is copied several times on its way out. */
-const MAX_LIST = 1 / 5;
-
 export function formatWatchSummary({ watches: { data } }: MonitoredServer): string {
   return joinLines([
     `${data.watcherCount} connections watching ${data.pathCount} paths`,
@@ -23,11 +20,12 @@ export function formatWatchSummary({ watches: { data } }: MonitoredServer): stri
   ]);
 }
 
-export const formatWatchesByPath = (server: MonitoredServer): string =>
-  formatGroups([...groupWatchesByPath(server)].map(([path, sessions]) => [path, ...sessions.map(formatSession)]));
+// A watch's path is not validated, so it can contain line breaks.
+export const formatWatchesByPath = (server: MonitoredServer): Generator<string> =>
+  formatGroups(groupWatchesByPath(server), printable, formatSession);
 
-export const formatWatchesBySession = (server: MonitoredServer): string =>
-  formatGroups([...groupWatchesBySession(server)].map(([session, paths]) => [formatSession(session), ...paths]));
+export const formatWatchesBySession = (server: MonitoredServer): Generator<string> =>
+  formatGroups(groupWatchesBySession(server), formatSession, printable);
 
 export function groupWatchesByPath({ watches, cnxns: { connections } }: MonitoredServer): PathMap<SessionId[]> {
   const sessionOf = new Map<Watcher, SessionId>(connections.map((each) => [each, each.session?.id ?? NO_SESSION]));
@@ -39,17 +37,24 @@ export function groupWatchesByPath({ watches, cnxns: { connections } }: Monitore
   return byPath;
 }
 
-/** @throws {RangeError} if the list is too long: it repeats each path for each session, whereas the watches share it */
-export function groupWatchesBySession(server: MonitoredServer): Map<SessionId, string[]> {
-  const byPath = [...groupWatchesByPath(server)];
-  const characters = byPath.reduce((sum, [path, sessions]) => sum + path.length * sessions.length, 0);
-  if (characters > MAX_LIST * (server.world.heapBytes ?? Number.POSITIVE_INFINITY))
-    throw new RangeError(`the watches by session take ${characters} characters, too many for this heap: use wchp`);
-  return groupByKey(byPath.flatMap(([path, sessions]) => sessions.map((session) => [session, path] as const)));
+export const groupWatchesBySession = (server: MonitoredServer): Map<SessionId, string[]> =>
+  groupByKey(invert(groupWatchesByPath(server)));
+
+function* invert(byPath: PathMap<SessionId[]>): Generator<[SessionId, string]> {
+  for (const [path, sessions] of byPath) for (const session of sessions) yield [session, path];
 }
 
 const formatSession = (id: SessionId): string => `0x${hex(id)}`;
 
-/** A watch's path is not validated, so it can contain line breaks. */
-const formatGroups = (groups: readonly string[][]): string =>
-  joinLines([...groups.map((lines) => lines.map(printable).join('\n\t')), '']);
+/** Lazy, because `wchc` repeats a path for each session, and can be far larger than the watches, which share it. */
+function* formatGroups<K, V>(
+  groups: Iterable<[K, V[]]>,
+  formatKey: (key: K) => string,
+  formatValue: (value: V) => string,
+): Generator<string> {
+  for (const [key, values] of groups) {
+    yield `${formatKey(key)}\n`;
+    for (const value of values) yield `\t${formatValue(value)}\n`;
+  }
+  yield '\n';
+}

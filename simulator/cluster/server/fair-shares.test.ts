@@ -10,7 +10,6 @@ import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
-import { formatWatchesByPath, formatWatchesBySession } from '#26-monitoring/four-letter-words/watch-commands.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { createRequest, setDataRequest } from '#tests/clients/requests.js';
@@ -296,18 +295,23 @@ test('reads that wait behind a write share an ACL that has grown meanwhile, each
   expect([reader.isClosed, secretOf(owner), secretOf(reader)]).toEqual([false, ':hash', ':x']);
 });
 
-test('`wchc` refuses a list that repeats shared paths beyond a fifth of the heap, and `wchp` still answers', async () => {
-  const { zoo, server, other, open } = await start();
+test('`wchc` sends a list that is larger than the heap, and holds only a piece of it', async () => {
+  const { zoo, server, other, open } = await start({ fourLetterWordsWhitelist: ['*'] });
   const path = await zoo.settle(other.create('/'.padEnd(MIB / 2, 'n')));
-  const watchFrom = async (count: number) => {
-    for (let i = 0; i < count; i++) (await open('watcher')).send('exists', { path, watch: true });
-    await zoo.simulation.runFor(100);
-  };
-  await watchFrom(8);
-  expect(formatWatchesBySession(server).split(path)).toHaveLength(1 + 8);
-  await watchFrom(1);
-  expect(() => formatWatchesBySession(server)).toThrow('use wchp');
-  expect(formatWatchesByPath(server).match(/0x/g)).toHaveLength(9);
+  for (let i = 0; i < 50; i++) (await open('watcher')).send('exists', { path, watch: true });
+  await zoo.simulation.runFor(100);
+  const chunks: Buffer[] = [];
+  let isClosed = false;
+  const handler = { data: (chunk: Buffer) => chunks.push(Buffer.from(chunk)), closed: () => (isClosed = true) };
+  const operator = zoo.simulation.machine('operator').world.network.connect({ host: 'server', port: 2181 }, handler);
+  operator.write(Buffer.from('wchc'));
+  operator.pause();
+  await zoo.simulation.runFor(100);
+  const unsentBytes = Math.max(...server.cnxns.connections.map(({ output }) => output.unsentBytes));
+  expect(unsentBytes / MIB, 'MiB that wait for the reader').toSatisfy((mebibytes) => mebibytes > 0 && mebibytes < 2);
+  operator.resume();
+  await zoo.simulation.runUntil(() => isClosed);
+  expect(Buffer.concat(chunks).toString().replaceAll(path, '/n')).toMatch(/^(0x[0-9a-f]+\n\t\/n\n){50}\n$/);
 });
 
 // Otherwise a follower would forward a thousand of them, and its ACKs would wait behind seconds of the leader's work.

@@ -126,9 +126,12 @@ test('the search for recursive watches and quotas reads a deep path only a few t
   expect(characters).toBeLessThan(5 * path.length);
 });
 
-test('the digest reads long data once, however many nodes change in turn', () => {
+test.each([
+  ['long data once, however many nodes change in turn', 5000, ['/a', '/b', '/c']],
+  ["a parent's short data once, while its children are created", 100, ['/a', '/a/b']],
+])('the digest reads %s', (_, sizeBytes, paths) => {
   const stat = new DataNode(null, 0, null);
-  const nodes = ['/a', '/b', '/c'].map((path) => ({ path, data: Buffer.alloc(5000) }));
+  const nodes = paths.map((path) => ({ path, data: Buffer.alloc(sizeBytes) }));
   const digests = () => nodes.map(({ path, data }) => nodeDigest(path, data, stat));
   const before = digests();
   // A node's data never changes in place, so only a second pass would notice this.
@@ -225,7 +228,7 @@ test.each([
       client.send('getData', { path: long, watch: true });
       client.send('addWatch', { path: long, mode: 0 });
       await settle();
-      expect(formatWatchesByPath(zoo.server as ZooKeeperServer)).toContain(long);
+      expect([...formatWatchesByPath(zoo.server as ZooKeeperServer)].join('')).toContain(long);
       client.send('closeSession', null);
       await settle();
       await zoo.settle(zoo.restart());

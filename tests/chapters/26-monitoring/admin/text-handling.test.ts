@@ -9,7 +9,7 @@ const text = fc.string({ unit: fc.constantFrom(...'a/%;?#"\\\n\x1b\x9b\u202eÃ¼ðŸ
 test('JSON preserves any text, and has no control characters except its own line breaks', () => {
   fc.assert(
     fc.property(text, (path) => {
-      const json = formatJson(new Map([[path, [path]]]));
+      const json = [...formatJson(new Map([[path, [path]]]))].join('');
       expect(JSON.parse(json)).toEqual({ [path]: [path] });
       expect(json).toMatch(/^\{\n[^\p{Cc}\p{Bidi_Control}]+\n\}$/u);
     }),

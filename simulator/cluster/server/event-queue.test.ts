@@ -1,0 +1,174 @@
+/** Watch events that take long are spread over several turns, and no client can tell, except by its pings. */
+import { Buffer } from 'node:buffer';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import type { Clock } from '#00-introduction/world.js';
+import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { OpCode } from '#06-network-protocol/opcodes.js';
+import { Xid } from '#06-network-protocol/xids.js';
+import { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
+import { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
+import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { createRequest, deleteRequest, setDataRequest } from '#tests/clients/requests.js';
+import { SimulatedRawClient } from '#tests/clients/simulated-raw-client.js';
+
+const MIB = 0x10_0000;
+const changes = (count: number, path = '/') =>
+  Array(count).fill({ type: OpCode.setData, record: setDataRequest(path, '') });
+const hexOf = (body?: BinaryInputArchive) =>
+  Buffer.from(Array.from({ length: body?.remainingBytes ?? 0 }, () => body?.readByte() ?? 0)).toString('hex');
+const eventsOf = ({ replies }: SimulatedRawClient) => replies.filter(({ xid }) => xid === Xid.notification).length;
+
+/** Simulated code takes no time, so each search for watchers moves the time that the queue and the time share see. */
+async function start(eventMs: number, heapBytes = 256 * MIB) {
+  const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK });
+  Object.assign(zoo.machine.world, { heapBytes });
+  await zoo.settle(zoo.start());
+  const server = zoo.server as ZooKeeperServer;
+  const { clock, log } = server.world;
+  const time = { spentMs: 0, turnStartMs: 0, longestTurnMs: 0 };
+  const slowClock = {
+    monotonicMs: () => time.spentMs,
+    atEndOfTurn: (run: () => void) =>
+      clock.schedule(20, () => {
+        time.longestTurnMs = Math.max(time.longestTurnMs, time.spentMs - time.turnStartMs);
+        time.turnStartMs = time.spentMs;
+        run();
+      }),
+  };
+  Object.assign(server.cnxns.events, { world: { clock: slowClock, log } });
+  const { timeShare } = server.cnxns;
+  const chargeSince = timeShare.chargeSince.bind(timeShare);
+  Object.assign(timeShare, { clock: slowClock, chargeSince: (ms: number) => chargeSince(Math.min(ms, time.spentMs)) });
+  const { data } = server.watches;
+  const watchersOf = data.watchersOf.bind(data);
+  data.watchersOf = (path) => {
+    time.spentMs += eventMs;
+    return watchersOf(path);
+  };
+  const open = (name: string) => new SimulatedRawClient(zoo, name).openSession();
+  const openWatcher = async () => {
+    const watcher = await open('watcher');
+    watcher.send('addWatch', { path: '/', mode: 1 });
+    await zoo.simulation.runFor(10);
+    return watcher;
+  };
+  return { zoo, server, time, open, openWatcher };
+}
+
+test('a watcher gets all events of a long multi in short turns, while pings and handshakes are answered', async () => {
+  const { zoo, server, time, open, openWatcher } = await start(10);
+  const [watcher, writer, pinger] = [await openWatcher(), await open('writer'), await open('pinger')];
+  writer.send('multi', changes(1000));
+  await zoo.simulation.runUntil(() => server.cnxns.events.isBehind);
+  pinger.send('ping', null);
+  const newcomer = await open('newcomer');
+  await zoo.simulation.runUntil(() => pinger.replies.length === 1);
+  expect(eventsOf(watcher), 'the ping or the handshake waited for the events').toBeLessThan(100);
+  newcomer.send('setData', setDataRequest('/', 'late'));
+  await zoo.simulation.runFor(200);
+  expect(server.tree.get('/')?.version, 'a write was read although events were waiting').toBe(1000);
+  await zoo.simulation.runFor(5000);
+  expect([eventsOf(watcher), writer.replies.length, newcomer.replies.length]).toEqual([1001, 1, 1]);
+  expect(time.longestTurnMs, 'the longest turn').toBeLessThan(150);
+});
+
+describe('each connection gets the same frames as from a server that never falls behind', () => {
+  const PATHS = ['/a', '/a/b', '/c'];
+
+  function sendRandomRequest(client: SimulatedRawClient, random: SeededRandom) {
+    const path = random.pick(PATHS);
+    const type = 1 + random.integer(5);
+    // Large data is sent by reference.
+    const data = 'x'.repeat(random.pick([1, 5000]));
+    random.pick([
+      () => client.send('create', createRequest(path, { data })),
+      () => client.send('setData', setDataRequest(path, data)),
+      () => client.send('delete', deleteRequest(path)),
+      () => client.send('exists', { path, watch: true }),
+      () => client.send('getData', { path, watch: true }),
+      () => client.send('getChildren', { path, watch: true }),
+      () => client.send('addWatch', { path, mode: random.integer(2) }),
+      () => client.send('checkWatches', { path, type }),
+      () => client.send('removeWatches', { path, type }),
+    ])();
+  }
+
+  async function run(seed: number, eventMs: number) {
+    const { zoo, server, open, openWatcher } = await start(eventMs);
+    const clients = [await openWatcher(), await open('a'), await open('b')];
+    const held = vi.spyOn(server.cnxns.events, 'sendInOrder');
+    const random = new SeededRandom(seed);
+    // The requests of a round are all outstanding when the first one commits.
+    zoo.machine.disk.faults.syncMs = [50, 50];
+    for (let round = 1; round <= 3; round++) {
+      for (const client of clients) {
+        client.send('multi', changes(3));
+        for (let i = 0; i < 40; i++) sendRandomRequest(client, random);
+        if (round === 3) client.send('closeSession', null);
+        await zoo.simulation.runFor(5);
+      }
+      await zoo.simulation.runFor(10_000);
+    }
+    const frames = clients.map(({ replies, bodies }) =>
+      replies.map((header, i) => ({ ...header, body: hexOf(bodies[i]) })),
+    );
+    return { frames, heldCount: held.mock.calls.length, closed: clients.map(({ isClosed }) => isClosed) };
+  }
+
+  test.each([1, 2, 3, 4, 5])('seed %i', async (seed) => {
+    const [fast, slow] = [await run(seed, 0), await run(seed, 60)];
+    expect([fast.heldCount, slow.heldCount > 200], 'only the slow server should hold replies').toEqual([0, true]);
+    expect(fast.frames.flat().map(({ err }) => err)).toContain(ErrorCode.NoWatcher);
+    expect(slow.frames).toEqual(fast.frames);
+    expect(slow.closed).toEqual([true, true, true]);
+  });
+});
+
+describe('a queue that outgrows a quarter of the heap', () => {
+  async function overflow(eventMs: number) {
+    const { zoo, server, time, open, openWatcher } = await start(eventMs, 4 * MIB);
+    const [watcher, writer] = [await openWatcher(), await open('writer')];
+    writer.send('exists', { path: '/elsewhere', watch: true });
+    writer.send('multi', changes(12_000));
+    await zoo.simulation.runUntil(() => server.tree.get('/')?.version === 12_000);
+    expect(server.cnxns.events.sizeBytes, 'the size of the queue').toBeLessThanOrEqual(MIB);
+    await zoo.simulation.runUntil(() => writer.replies.length === 2);
+    const warnings = zoo.machine.logEntries.filter(({ message }) => message.includes('persistent watches'));
+    return { watcher, writer, time, warnings };
+  }
+
+  test('is emptied at once if that is quick', async () => {
+    const { watcher, warnings } = await overflow(0.1);
+    expect([eventsOf(watcher), warnings.length]).toEqual([12_000, 0]);
+  });
+
+  test('otherwise costs only the connections with persistent watches', async () => {
+    const { watcher, writer, time, warnings } = await overflow(10);
+    expect([watcher.isClosed, writer.isClosed, warnings.length]).toEqual([true, false, 1]);
+    expect(time.spentMs, 'the time spent on events').toBeLessThan(3200);
+  });
+});
+
+test.each([1, 2, 3])('an ensemble keeps its guarantees if every other turn is long (seed %i)', async (seed) => {
+  const random = new SeededRandom(seed);
+  const { chargeSince } = TimeShare.prototype;
+  vi.spyOn(TimeShare.prototype, 'chargeSince').mockImplementation(function (this: TimeShare, startMs) {
+    const { clock } = this as unknown as { clock: Clock };
+    const atEndOfTurn = (run: () => void) => clock.schedule(random.integer(30), run);
+    Object.assign(this, { clock: Object.create(clock, { atEndOfTurn: { value: atEndOfTurn } }) });
+    const nowMs = chargeSince.call(this, startMs - random.pick([0, 0, 200]));
+    Object.assign(this, { clock });
+    return nowMs;
+  });
+  const queued = vi.spyOn(EventQueue.prototype, 'push');
+  onTestFinished(() => void vi.restoreAllMocks());
+  const run = await runEnsemblePlan({ ...createEnsemblePlan(seed, { clients: 3 }), features: ['lasting watches'] });
+  expect(run.violation).toBeNull();
+  expect(queued.mock.calls.length, 'queued steps').toBeGreaterThan(20);
+});
