@@ -1,7 +1,7 @@
 /** Encodes a text that may not fit in memory, one piece at a time. */
 import { Buffer } from 'node:buffer';
 
-/** Of the heap. A piece that waits in a socket then outweighs its source, so the limits on unread replies cover both. */
+/** Of the heap. That is about what the largest source takes, so the limits on unread pieces also bound their sources. */
 const PIECE_SIZE = 1 / 16;
 /** Many short strings take far more memory than their bytes. */
 const JOINED_CHARACTERS = 0x1_0000;

@@ -1,7 +1,7 @@
 /**
  * Zoowalk only: spreads watch events over several turns. A commit cannot wait for a later turn, but its events, which cost
  * changes times watchers, can. Once a turn is long, they queue here. So does all that must keep its order with them: new
- * watches, and replies. Until the queue is empty, connections read only handshakes and pings.
+ * watches, and replies. Until the queue is empty, all requests wait but those without a body, such as pings.
  *
  * Invariant: apart from the replies to pings, a connection sends the same frames in the same order as without the queue.
  */
@@ -11,7 +11,12 @@ import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import type { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
-import { type CnxnOutput, ERROR_OFFSET, XID_OFFSET } from '#07-standalone-startup/connection/cnxn-output.js';
+import {
+  type CnxnOutput,
+  ERROR_OFFSET,
+  XID_OFFSET,
+  ZXID_OFFSET,
+} from '#07-standalone-startup/connection/cnxn-output.js';
 import { Fifo } from '#runtime/fifo.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -33,7 +38,10 @@ interface WatchingCnxn extends Watcher {
 
 interface QueueOwner {
   readonly timeShare: TimeShare;
-  readonly memory: { readonly heapBytes: number; readonly server: { readonly watches: TreeWatches } | null };
+  readonly memory: {
+    readonly heapBytes: number;
+    readonly server: { readonly watches: Pick<TreeWatches, 'removeWatcher'> } | null;
+  };
   readonly connections: readonly WatchingCnxn[];
   flush(): void;
   resumePaused(): void;
@@ -91,6 +99,8 @@ export class EventQueue {
     this.search = null;
     const isPing = output.archive.bytes().readInt32BE(output.frameStart + XID_OFFSET) === Xid.ping;
     if (isPing && search === null && output.unsentBytes === 0) {
+      // Some clients would count the server's zxid as seen, and miss the waiting events if they reconnected.
+      output.archive.patchLong(output.frameStart + ZXID_OFFSET, -1n);
       send();
       return;
     }
@@ -110,7 +120,7 @@ export class EventQueue {
     step();
     const takenMs = clock.monotonicMs() - startMs;
     this.untimedChanges = Math.floor(startMs * 1000) % MAX_SAMPLED_CHANGES;
-    this.cnxns.timeShare.chargeSince(startMs - this.untimedChanges * takenMs);
+    this.cnxns.timeShare.chargeSince(startMs - Math.min(this.untimedChanges * takenMs, LONG_TURN_MS));
   }
 
   /** @returns true if steps remain */

@@ -9,7 +9,6 @@
 import type { Address, World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Watcher } from '#02-watch/watch-manager.js';
-import type { BudgetedWatches } from '#07-standalone-startup/back-pressure/budgeted-watches.js';
 import type { RequestChain } from '#12-request-processors/request-chain.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -34,6 +33,13 @@ export interface MemoryHolder extends Watcher {
   /** Its share of the budget at the last `update`. */
   chargedBytes: number;
   close(): void;
+}
+
+interface BudgetedWatches {
+  readonly tableBytes: number;
+  bytesOf(watcher: Watcher): number;
+  removeWatcher(watcher: Watcher): void;
+  removeInSlices(watcher: Watcher): Iterable<void>;
 }
 
 interface BudgetedServer {

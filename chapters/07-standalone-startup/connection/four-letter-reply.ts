@@ -33,51 +33,48 @@ export function answerFourLetterWord(
   const { frame, bufferedBytes } = cnxn.parser;
   cnxn.stats.countReceived(WORD_BYTES);
   const word = frame.buffer.toString('latin1', 0, WORD_BYTES);
+  // A failing monitoring command must not bring down the server.
+  const fail = (error: unknown): void => {
+    server.world.log.warn(`four-letter word ${word} failed`, error);
+    cnxn.close();
+  };
+  const guarded = (run: () => boolean): boolean => {
+    try {
+      return !cnxn.isClosed && run();
+    } catch (error) {
+      fail(error);
+      return false;
+    }
+  };
   const send = (parts: Iterable<string>): void => {
     const pieces = inPieces(parts, memory.heapBytes);
     const sendPiece = (): boolean => {
-      if (cnxn.isClosed) return false;
       const { done, value } = pieces.next();
       const isSent = connection.write(value);
-      cnxn.output.sendMore = done ? null : sendPiece;
+      cnxn.output.sendMore = done ? null : () => guarded(sendPiece);
       if (done) connection.end();
       memory.update(cnxn);
       return isSent && !done;
     };
     cnxn.stats.countSent();
-    if (sendPiece()) timeShare.run(sendPiece);
+    if (sendPiece()) timeShare.run(() => guarded(sendPiece));
   };
   const answer = (argument?: Buffer): boolean => {
-    const response = tryExecute(server, word, argument);
+    const response = server.executeFourLetterWord(word, argument);
     if (response instanceof Promise) {
       // `echo conf | nc` half-closes the connection before the response is ready.
       connection.allowHalfOpen?.();
-      response
-        .then((text) => send([text]))
-        .catch((error) => {
-          server.world.log.warn(`four-letter word ${word} failed`, error);
-          connection.destroy();
-        });
+      response.then((text) => send([text])).catch(fail);
     } else if (response !== null) send(typeof response === 'string' ? [response] : response);
     return response !== null;
   };
   if (SLOW_WORDS.includes(word)) {
     connection.allowHalfOpen?.();
     timeShare.run(() => {
-      if (cnxn.isClosed || !answer()) cnxn.close();
+      if (!guarded(answer)) cnxn.close();
     });
     return true;
   }
   // If the parser has joined several chunks, only the start of its buffer is filled.
-  return answer(frame.buffer.subarray(WORD_BYTES, bufferedBytes || frame.buffer.length));
-}
-
-/** A failing monitoring command must not bring down the server. */
-function tryExecute(server: CommandServer, word: string, argument?: Buffer): FourLetterResponse | null {
-  try {
-    return server.executeFourLetterWord(word, argument);
-  } catch (error) {
-    server.world.log.warn(`four-letter word ${word} failed`, error);
-    return null;
-  }
+  return guarded(() => answer(frame.buffer.subarray(WORD_BYTES, bufferedBytes || frame.buffer.length)));
 }

@@ -4,9 +4,11 @@
  *
  * @apache server.admin.JsonOutputter
  */
-import { PathMap } from '#01-data-model/path-map.js';
 import { formatDecimal } from '#26-monitoring/four-letter-words/text-format.js';
 import { printableJson } from '#runtime/printable.js';
+
+/** A `Map`, or any other iterable but an array. */
+type Entries = Iterable<[unknown, unknown]>;
 
 /** A number that is written with a decimal point even if it is whole, like a Java `double`. */
 export class Decimal {
@@ -24,7 +26,7 @@ export function* formatJson(value: unknown, indent = ''): Generator<string> {
   else if (typeof value !== 'object' || value === null) yield JSON.stringify(value) ?? 'null';
   else if (value instanceof Decimal) yield formatDecimal(value.value);
   else if (Array.isArray(value)) yield* formatArray(value, indent);
-  else yield* formatObject(value instanceof Map || value instanceof PathMap ? value : Object.entries(value), indent);
+  else yield* formatObject(Symbol.iterator in value ? (value as Entries) : Object.entries(value), indent);
 }
 
 function* formatArray(items: readonly unknown[], indent: string): Generator<string> {
@@ -36,7 +38,7 @@ function* formatArray(items: readonly unknown[], indent: string): Generator<stri
   yield ' ]';
 }
 
-function* formatObject(entries: Iterable<[unknown, unknown]>, indent: string): Generator<string> {
+function* formatObject(entries: Entries, indent: string): Generator<string> {
   const inner = `${indent}  `;
   let isEmpty = true;
   for (const [name, item] of entries) {

@@ -5,7 +5,6 @@
  * @apache server.command.WatchCommand
  */
 
-import { PathMap } from '#01-data-model/path-map.js';
 import type { Watcher } from '#02-watch/watch-manager.js';
 import { hex, NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
 import type { MonitoredServer } from '#07-standalone-startup/connection/four-letter-words.js';
@@ -27,20 +26,28 @@ export const formatWatchesByPath = (server: MonitoredServer): Generator<string> 
 export const formatWatchesBySession = (server: MonitoredServer): Generator<string> =>
   formatGroups(groupWatchesBySession(server), formatSession, printable);
 
-export function groupWatchesByPath({ watches, cnxns: { connections } }: MonitoredServer): PathMap<SessionId[]> {
+type WatchesByPath = Generator<[string, SessionId[]]>;
+
+/** The watches as of this call. They are copied to flat arrays, because a slow reader keeps the copy in memory. */
+export function groupWatchesByPath({ watches, cnxns: { connections } }: MonitoredServer): WatchesByPath {
   const sessionOf = new Map<Watcher, SessionId>(connections.map((each) => [each, each.session?.id ?? NO_SESSION]));
-  const byPath = new PathMap<SessionId[]>();
+  const paths: string[] = [];
+  const ends: number[] = [];
+  const sessions: SessionId[] = [];
   for (const [path, watchers] of watches.data.entries()) {
-    const sessions = [...watchers.keys()].map((watcher) => sessionOf.get(watcher) ?? NO_SESSION);
-    byPath.set(path, sessions);
+    for (const watcher of watchers.keys()) sessions.push(sessionOf.get(watcher) ?? NO_SESSION);
+    paths.push(path);
+    ends.push(sessions.length);
   }
-  return byPath;
+  return (function* (): WatchesByPath {
+    for (const [i, path] of paths.entries()) yield [path, sessions.slice(ends[i - 1] ?? 0, ends[i])];
+  })();
 }
 
 export const groupWatchesBySession = (server: MonitoredServer): Map<SessionId, string[]> =>
   groupByKey(invert(groupWatchesByPath(server)));
 
-function* invert(byPath: PathMap<SessionId[]>): Generator<[SessionId, string]> {
+function* invert(byPath: WatchesByPath): Generator<[SessionId, string]> {
   for (const [path, sessions] of byPath) for (const session of sessions) yield [session, path];
 }
 

@@ -95,6 +95,8 @@ function connection(overrides: Partial<MonitoredConnection> = {}): MonitoredConn
   };
 }
 
+const textOf = (response: unknown) => [...(response as Iterable<string>)].join('');
+
 const run = (word: string, overrides?: Partial<MonitoredServer>, allowed: readonly string[] = ['*']) =>
   runFourLetterWord(createFourLetterWords(), allowed, word, monitored(overrides));
 
@@ -207,11 +209,11 @@ describe('runFourLetterWord', () => {
 
   test.each(['dump', 'wchc', 'wchp'])('%s lists more paths than a call can have arguments', (word) => {
     const paths = Array.from({ length: 150_000 }, (_, i) => `/w${i}`);
-    expect(String(run(word, withPaths(paths))).match(/\/w\d+$/gm)?.length).toBe(paths.length);
+    expect(textOf(run(word, withPaths(paths))).match(/\/w\d+$/gm)?.length).toBe(paths.length);
   });
 
   test.each(['dump', 'wchc', 'wchp'])('%s escapes control characters in a path', (word) => {
-    expect(run(word, withPaths(['/a\n\t0x1\x1b[2J']))).toContain('/a\\x0a\\x090x1\\x1b[2J\n');
+    expect(textOf(run(word, withPaths(['/a\n\t0x1\x1b[2J'])))).toContain('/a\\x0a\\x090x1\\x1b[2J\n');
   });
 
   test('dump has Java’s IPv6 addresses and the local time', () => {
