@@ -20,6 +20,14 @@ import { type CnxnOutput, PAUSE_ABOVE_BYTES } from '#07-standalone-startup/conne
 /** How much input is buffered for a slow reader before its socket is paused. */
 const MAX_BUFFERED_BYTES = 0x1_0000;
 const TIMED_GROUP = 16;
+const SIMPLE_OPCODES: readonly number[] = [
+  OpCode.getData,
+  OpCode.exists,
+  OpCode.setData,
+  OpCode.create,
+  OpCode.create2,
+  OpCode.delete,
+];
 const PING_BYTES = 8;
 
 interface ControlledCnxn extends RequestSender {
@@ -44,7 +52,7 @@ export class FlowControl {
   /** The rest of an interrupted chunk is read even if the server is overloaded, as it would have been at once. */
   private isTurnDue = false;
   private chargedUntilMs = 0;
-  private simpleReads = 0;
+  private simpleRequests = 0;
 
   constructor(
     cnxn: ControlledCnxn,
@@ -68,7 +76,7 @@ export class FlowControl {
 
   /** Call after each request. The simplest ones are timed in groups, because reading the clock would slow them down. */
   chargeTime(opcode: number): void {
-    if ((opcode === OpCode.getData || opcode === OpCode.exists) && ++this.simpleReads % TIMED_GROUP !== 0) return;
+    if (SIMPLE_OPCODES.includes(opcode) && ++this.simpleRequests % TIMED_GROUP !== 0) return;
     this.chargedUntilMs = this.timeShare.chargeSince(Math.max(this.chargedUntilMs, this.cnxn.receivedMs));
   }
 
