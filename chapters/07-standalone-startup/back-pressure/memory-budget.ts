@@ -119,7 +119,8 @@ export class MemoryBudget {
     const largest = holders.reduce((a, b) => (totalBytesOf(b) > totalBytesOf(a) ? b : a));
     this.log.warn(
       `closing connection of ${formatAddress(largest.remote)}: connections hold more than the memory budget of ` +
-        `${Math.round(this.limitBytes / 0x10_0000)} MiB, and this one holds the most in watches, unread replies and unfinished requests. ${ADVICE}`,
+        `${Math.round(this.limitBytes / 0x10_0000)} MiB, and this one holds the most in watches, unread replies and ` +
+        `unfinished requests. ${ADVICE}`,
     );
     largest.close();
     return true;
