@@ -9,6 +9,7 @@ import { inPieces } from '#runtime/text-pieces.js';
 
 const CHUNK_BYTES = 0x1_0000;
 const LINGER_MS = 10_000;
+const HEAP_BYTES = heapLimitBytes();
 
 /** States the length, so that a script on a raw socket sees no chunk sizes, and HEAD has the headers of GET. */
 export function reply(
@@ -30,7 +31,7 @@ export async function replyInPieces(
   headers: OutgoingHttpHeaders,
   text: Iterable<string>,
 ): Promise<void> {
-  const pieces = inPieces(text, heapLimitBytes());
+  const pieces = inPieces(text, HEAP_BYTES);
   let piece = pieces.next();
   if (piece.done) return reply(response, status, headers, piece.value);
   response.useChunkedEncodingByDefault = false;
