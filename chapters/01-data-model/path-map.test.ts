@@ -34,6 +34,7 @@ class MapPair {
   compare(path: string): void {
     assert.equal(this.actual.get(path), this.model.get(path));
     assert.equal(this.actual.has(path), this.model.has(path));
+    assert.equal(this.actual.keyOf(path), this.model.has(path) ? path : undefined);
     assert.equal(this.actual.size, this.model.size);
   }
 }

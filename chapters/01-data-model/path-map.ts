@@ -72,6 +72,11 @@ export class PathMap<V extends object> {
     return this.get(path) !== undefined;
   }
 
+  /** The map's own copy of a path. Keeping that in place of an equal string saves memory. */
+  keyOf(path: string): string | undefined {
+    return this.paths.get(this.indexAt(this.slotOf(path), path));
+  }
+
   set(path: string, value: V): this {
     const slot = this.slotOf(path);
     const index = this.indexAt(slot, path);

@@ -1,19 +1,20 @@
 /**
- * Zoowalk only: the server's watches as the `MemoryBudget` and the `EventQueue` need them. A one-shot watch on an existing
- * znode shares the tree's copy of its path. Sizes are estimates for V8 on 64 bits.
+ * Zoowalk only: the server's watches as the `MemoryBudget` and the `EventQueue` need them. A watch shares the copy of its
+ * path that the tree or another watch has. Sizes are estimates for V8 on 64 bits.
  *
  * A learner's watch manager may lack `budgetedPathsOf`, or use a plain `Set`. Only its watched paths are counted then. It
  * may also have members of any name, so the subclasses have only `#` fields.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { PathSet } from '#01-data-model/memory/path-set.js';
+import { PathMap } from '#01-data-model/path-map.js';
 import { TreeWatches, type Watcher, type WatcherType, WatchManager, WatchMode } from '#02-watch/watch-manager.js';
 import type { ACL } from '#05-jute/records/data.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 
-const WATCH_BYTES = 100;
-const WATCHED_PATH_BYTES = 190;
+const WATCH_BYTES = 85;
+const WATCHED_PATH_BYTES = 150;
 /** One request can add 100,000 watches, and one connection can leave millions behind. */
 const SLICE_WATCHES = 1000;
 
@@ -100,7 +101,7 @@ class BudgetedManager extends WatchManager {
     }
     // The root is also stored under "".
     const treePath = path && this.#tree.get(path)?.path;
-    super.add(treePath ?? path, watcher, mode);
+    super.add(treePath ?? keyIn(this.entries(), path) ?? path, watcher, mode);
     // Only a one-shot watch ends with its znode.
     const paths = treePath === undefined || mode !== WatchMode.standard ? pathsOf(this, watcher) : undefined;
     if (paths instanceof PathSet) paths.countBytes(path);
@@ -108,9 +109,11 @@ class BudgetedManager extends WatchManager {
   }
 }
 
-/** The table of watched paths may have its own copy of each. */
+const keyIn = (table: object, path: string): string | undefined =>
+  table instanceof PathMap ? table.keyOf(path) : undefined;
+
 const bytesIn = (paths: ReadonlySet<string> | undefined): number =>
-  paths instanceof PathSet ? WATCH_BYTES * paths.size + 2 * paths.sizeBytes : 0;
+  paths instanceof PathSet ? WATCH_BYTES * paths.size + paths.sizeBytes : 0;
 
 interface ReverseIndex {
   readonly isEmpty: boolean;

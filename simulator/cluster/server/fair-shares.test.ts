@@ -144,18 +144,18 @@ describe('the memory budget closes only the connection that holds the most', () 
     [
       'watches',
       (_, client, mebibytes) =>
-        client.send('setWatches', existWatches(times(3400 * mebibytes, (i) => `/${mebibytes}-${i}`))),
+        client.send('setWatches', existWatches(times(4300 * mebibytes, (i) => `/${mebibytes}-${i}`))),
     ],
     [
       'watches on long paths',
-      (_, client, mebibytes) => client.send('exists', ...times(mebibytes, (i) => watchOf(`/${i}`.padEnd(MIB / 2)))),
+      (_, client, mebibytes) => client.send('exists', ...times(mebibytes, (i) => watchOf(`/${i}`.padEnd(MIB)))),
     ],
     [
       'persistent watches on znodes that have since been deleted',
       async ({ zoo, other }, client, mebibytes) => {
         for (const path of times(mebibytes, (i) => `/${i}`.padEnd(MIB / 2, 'n'))) {
           await zoo.settle(other.create(path));
-          client.send('addWatch', { path, mode: 1 });
+          client.send('addWatch', { path, mode: 0 });
           await zoo.simulation.runFor(100);
           await zoo.settle(other.delete(path));
         }
@@ -259,18 +259,18 @@ test('a single request cannot add watches far beyond the budget', async () => {
   };
   client.send('setWatches', existWatches(times(30_000, (i) => `/${i}`)));
   await zoo.simulation.runUntil(() => client.isClosed);
-  expect(mostPaths).toBeLessThan(7000);
+  expect(mostPaths).toBeLessThan(8000);
   expect(data.isEmpty).toBe(true);
 });
 
 test('a watch on a znode does not pay for the path that the tree already has', async () => {
   const { zoo, other, open } = await start();
-  const paths = times(10, (i) => `/${i}`.padEnd(MIB / 2, 'n'));
+  const paths = times(15, (i) => `/${i}`.padEnd(MIB / 2, 'n'));
   for (const path of paths) await zoo.settle(other.create(path));
   const watcher = await open('watcher');
   for (const name of ['getData', 'getChildren'] as const)
     watcher.send(name, ...paths.map((path) => ({ path, watch: true })));
-  await zoo.simulation.runUntil(() => watcher.isClosed || watcher.replies.length === 20);
+  await zoo.simulation.runUntil(() => watcher.isClosed || watcher.replies.length === 30);
   expect(watcher.isClosed).toBe(false);
 });
 
@@ -314,6 +314,19 @@ test('`wchc` sends a list that is larger than the heap, and holds only a piece o
   expect(Buffer.concat(chunks).toString().replaceAll(path, '/n')).toMatch(/^(0x[0-9a-f]+\n\t\/n\n){50}\n$/);
 });
 
+test('a listing that fails after its first piece closes only its own connection', async () => {
+  const { zoo, server, other, logged } = await start();
+  vi.spyOn(server, 'executeFourLetterWord').mockImplementation(function* () {
+    yield 'x'.repeat(2 * MIB);
+    throw new Error('broken');
+  });
+  const operator = new SimulatedRawClient(zoo, 'operator');
+  operator.sendBytes(Buffer.from('wchp'));
+  await zoo.simulation.runUntil(() => operator.isClosed);
+  expect(logged('four-letter word wchp failed'), 'the warnings').toHaveLength(1);
+  expect(await zoo.settle(other.create('/alive'))).toBe('/alive');
+});
+
 // Otherwise a follower would forward a thousand of them, and its ACKs would wait behind seconds of the leader's work.
 test('a short request whose `auth` entries expand takes the room of a long one', async () => {
   const { zoo, server, open } = await start();
@@ -330,8 +343,8 @@ test('a short request whose `auth` entries expand takes the room of a long one',
 test('the budget shrinks as the tree grows', async () => {
   const { zoo, other, open } = await start();
   const watcher = await open('watcher');
-  watcher.send('exists', ...times(10, (i) => ({ path: `/${i}`.padEnd(MIB / 2), watch: true })));
-  await zoo.simulation.runUntil(() => watcher.replies.length === 10);
+  watcher.send('exists', ...times(20, (i) => ({ path: `/${i}`.padEnd(MIB / 2), watch: true })));
+  await zoo.simulation.runUntil(() => watcher.replies.length === 20);
   for (let i = 0; i < 14; i++) await zoo.settle(other.create(`/${i}`.padEnd(MIB / 2, 'n')));
   expect(watcher.isClosed).toBe(true);
 });
