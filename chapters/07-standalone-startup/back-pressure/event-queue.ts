@@ -17,6 +17,7 @@ import {
   XID_OFFSET,
   ZXID_OFFSET,
 } from '#07-standalone-startup/connection/cnxn-output.js';
+import { ACL_ENTRY_BYTES } from '#12-request-processors/request.js';
 import { Fifo } from '#runtime/fifo.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -27,9 +28,13 @@ const MAX_TURN_MS = 3000;
 const MAX_SAMPLED_CHANGES = 32;
 /** The fraction of the heap that the queue may take. */
 const MAX_SIZE = 0.25;
-/** Estimates for V8 on 64 bits, without the strings. */
+/** An estimate for V8 on 64 bits, without the path. */
 const STEP_BYTES = 200;
-const ACL_ENTRY_BYTES = 100;
+
+interface Step {
+  readonly run: () => void;
+  readonly sizeBytes: number;
+}
 
 interface WatchingCnxn extends Watcher {
   readonly remote: Address;
@@ -48,13 +53,15 @@ interface QueueOwner {
 }
 
 export class EventQueue {
-  /** What has been queued since the queue was last empty. */
+  /** The waiting steps, and the ACLs of all steps since the queue was last empty. */
   sizeBytes = 0;
+  /** Called once, when the queue is next empty. */
+  onCaughtUp: (() => void) | null = null;
   /** Only their watches, recursive or not, can cost time again for every change. */
   readonly persistentWatchers = new WeakSet<Watcher>();
   private readonly world: Pick<World, 'clock' | 'log'>;
   private readonly cnxns: QueueOwner;
-  private readonly steps = new Fifo<() => void>();
+  private readonly steps = new Fifo<Step>();
   private readonly countedAcls = new Set<readonly ACL[]>();
   private isRunning = false;
   private untimedChanges = 0;
@@ -73,17 +80,19 @@ export class EventQueue {
   /** Fires the events of one change, now or in a later turn. */
   fire(step: () => void, path: string, acl: ACL[] | null, parentAcl: ACL[] | null = null): void {
     if (this.isBehind || this.cnxns.timeShare.spentMs > LONG_TURN_MS) {
-      this.push(step, path.length + this.countAcl(acl) + this.countAcl(parentAcl));
+      this.push(step, path.length);
+      this.sizeBytes += this.countAcl(acl) + this.countAcl(parentAcl);
       this.limitSize();
     } else if (this.untimedChanges-- > 0) step();
     else this.runAsSample(step);
   }
 
-  push(step: () => void, heldBytes = 0): void {
+  push(run: () => void, heldBytes = 0): void {
     const { timeShare } = this.cnxns;
     if (this.sizeBytes === 0) timeShare.wait(() => timeShare.run(() => this.runTurn()));
-    this.steps.push(step);
-    this.sizeBytes += STEP_BYTES + heldBytes;
+    const sizeBytes = STEP_BYTES + heldBytes;
+    this.steps.push({ run, sizeBytes });
+    this.sizeBytes += sizeBytes;
   }
 
   /** Whether `search` finds a watch. If that depends on queued steps, it says yes, and corrects the reply later. */
@@ -131,24 +140,32 @@ export class EventQueue {
     return hasMore;
   }
 
-  private runFor(durationMs: number): boolean {
+  /** Runs steps until the queue is down to `targetBytes`. @returns true if the time ran out first */
+  private runFor(durationMs: number, targetBytes = 0): boolean {
     const { clock } = this.world;
     const endMs = clock.monotonicMs() + durationMs;
     this.isRunning = true;
-    while (this.steps.length > 0 && clock.monotonicMs() < endMs) this.steps.shift()?.();
+    while (this.steps.length > 0 && this.sizeBytes > targetBytes && clock.monotonicMs() < endMs) {
+      const { run, sizeBytes } = this.steps.shift() as Step;
+      run();
+      this.sizeBytes -= sizeBytes;
+    }
     this.isRunning = false;
-    if (this.steps.length > 0) return true;
+    if (this.steps.length > 0) return this.sizeBytes > targetBytes;
     this.countedAcls.clear();
     this.sizeBytes = 0;
+    this.onCaughtUp?.();
+    this.onCaughtUp = null;
     return false;
   }
 
-  /** Pausing this server's clients does not bound the queue, because commits also come from the other servers. */
+  /** A follower or an observer cannot pause the writers on other servers. In a full queue, each new step runs an old one. */
   private limitSize(): void {
     const { memory, timeShare } = this.cnxns;
-    if (this.sizeBytes <= MAX_SIZE * memory.heapBytes) return;
+    const maxBytes = MAX_SIZE * memory.heapBytes;
+    if (this.sizeBytes <= maxBytes) return;
     const startMs = this.world.clock.monotonicMs();
-    if (this.runFor(MAX_TURN_MS - timeShare.spentMs)) {
+    if (this.runFor(MAX_TURN_MS - timeShare.spentMs, maxBytes)) {
       for (const cnxn of this.cnxns.connections) if (this.persistentWatchers.delete(cnxn)) this.drop(cnxn);
       this.runFor(Number.POSITIVE_INFINITY);
     }

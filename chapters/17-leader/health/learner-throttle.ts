@@ -1,6 +1,7 @@
 /**
  * Back-pressure by bytes on the writes that learners forward. A proposal takes several times its size in memory, so
- * requests beyond the budget wait here, undecoded, and the learners take turns as commits make room.
+ * requests beyond the budget wait here, undecoded, and the learners take turns as commits make room. They also
+ * wait while the leader's watch events are behind, as the requests of its own clients do.
  *
  * The leader cannot simply stop reading: the ACKs that would make room arrive behind the requests. It pauses a learner
  * only when that learner's queue is long, and reads on from a follower if nothing commits without it.
@@ -8,6 +9,7 @@
  * Invariant: a learner's REQUEST and REVALIDATE packets keep their order. Only ACKs and PINGs overtake them.
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
+import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 import { CATCH_UP_BUDGET_BYTES } from '#07-standalone-startup/back-pressure/request-budget.js';
 import { forwardedSizeBytes } from '#12-request-processors/request.js';
 import type { LeaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
@@ -30,6 +32,7 @@ interface Backlog {
   readonly forwardedBytes: number;
   /** Changes only with a commit. */
   readonly isLogBehind: boolean;
+  readonly events: Pick<EventQueue, 'isBehind' | 'onCaughtUp'>;
 }
 
 interface PacketProcessor<L> {
@@ -77,6 +80,7 @@ export class LearnerThrottle<L extends ThrottledLearner> {
     queue.packets.push(packet);
     queue.sizeBytes += queuedBytes(packet);
     this.pauseOrResume(learner, queue);
+    this.waitForEvents();
     return true;
   }
 
@@ -92,6 +96,7 @@ export class LearnerThrottle<L extends ThrottledLearner> {
   }
 
   private get isFull(): boolean {
+    if (this.backlog.events.isBehind) return true;
     return this.backlog.forwardedBytes >= (this.backlog.isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES);
   }
 
@@ -112,6 +117,13 @@ export class LearnerThrottle<L extends ThrottledLearner> {
       if (!learner.channel.isClosed) this.takeTurn(learner, queue);
     }
     for (const [learner, queue] of this.queues) this.pauseOrResume(learner, queue);
+    this.waitForEvents();
+  }
+
+  /** No commit may follow the last event, so that has to make room too. */
+  private waitForEvents(): void {
+    const { events } = this.backlog;
+    if (events.isBehind) events.onCaughtUp = () => this.onCommit();
   }
 
   private takeTurn(learner: L, queue: LearnerQueue): void {

@@ -6,11 +6,13 @@ import type { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
+import { OPEN_ACL_UNSAFE, Perms } from '#06-network-protocol/znode/acls.js';
 import { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 import { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import { createEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
@@ -25,11 +27,7 @@ const hexOf = (body?: BinaryInputArchive) =>
 const eventsOf = ({ replies }: SimulatedRawClient) => replies.filter(({ xid }) => xid === Xid.notification).length;
 
 /** Simulated code takes no time, so each search for watchers moves the time that the queue and the time share see. */
-async function start(eventMs: number, heapBytes = 256 * MIB) {
-  const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK });
-  Object.assign(zoo.machine.world, { heapBytes });
-  await zoo.settle(zoo.start());
-  const server = zoo.server as ZooKeeperServer;
+function slowDown(server: ZooKeeperServer, eventMs: number) {
   const { clock, log } = server.world;
   const time = { spentMs: 0, turnStartMs: 0, longestTurnMs: 0 };
   const slowClock = {
@@ -51,6 +49,15 @@ async function start(eventMs: number, heapBytes = 256 * MIB) {
     time.spentMs += eventMs;
     return watchersOf(path);
   };
+  return time;
+}
+
+async function start(eventMs: number, heapBytes = 256 * MIB) {
+  const zoo = new SimulatedServer({ seed: 1, network: IDEAL_NETWORK });
+  Object.assign(zoo.machine.world, { heapBytes });
+  await zoo.settle(zoo.start());
+  const server = zoo.server as ZooKeeperServer;
+  const time = slowDown(server, eventMs);
   const open = (name: string) => new SimulatedRawClient(zoo, name).openSession();
   const openWatcher = async () => {
     const watcher = await open('watcher');
@@ -144,9 +151,10 @@ describe('a queue that outgrows a quarter of the heap', () => {
     return { watcher, writer, time, warnings };
   }
 
-  test('is emptied at once if that is quick', async () => {
-    const { watcher, warnings } = await overflow(0.1);
-    expect([eventsOf(watcher), warnings.length]).toEqual([12_000, 0]);
+  test('sends only the events that make room, so it closes nobody if that takes less than 3 s', async () => {
+    const { watcher, warnings } = await overflow(0.4);
+    expect(warnings, 'sending the whole queue at once takes too long').toEqual([]);
+    expect(eventsOf(watcher), 'events').toBe(12_000);
   });
 
   test('otherwise costs only the connections with persistent watches', async () => {
@@ -154,6 +162,47 @@ describe('a queue that outgrows a quarter of the heap', () => {
     expect([watcher.isClosed, writer.isClosed, warnings.length]).toEqual([true, false, 1]);
     expect(time.spentMs, 'the time spent on events').toBeLessThan(3200);
   });
+});
+
+test('a queued event counts the ACL that it holds, once for all events that share it', async () => {
+  const { zoo, server, open, openWatcher } = await start(200);
+  const [, writer] = [await openWatcher(), await open('writer')];
+  const acl = [...OPEN_ACL_UNSAFE, { perms: Perms.read, id: { scheme: 'digest', id: `${'u'.repeat(500_000)}:hash` } }];
+  writer.send('setACL', { path: '/', acl, version: -1 });
+  writer.send('multi', changes(10));
+  await zoo.simulation.runUntil(() => server.cnxns.events.isBehind);
+  expect(server.cnxns.events.sizeBytes / 500_000, 'copies of the ACL').toBeCloseTo(1, 1);
+});
+
+test('only a sample of the changes is timed, and it stands for the others', () => {
+  const time = { nowMs: 0.001, reads: 0 };
+  const clock = { monotonicMs: () => ++time.reads && time.nowMs, atEndOfTurn() {} } as unknown as Clock;
+  const timeShare = new TimeShare(clock);
+  const events = new EventQueue({ clock } as never, { timeShare } as never);
+  for (let i = 0; i < 1000; i++) events.fire(() => (time.nowMs += 0.0507), '/', null);
+  expect(time.reads, 'reading the clock for every change slows writes down').toBeLessThan(500);
+  expect(timeShare.spentMs / time.nowMs, 'the charged share of the time').toBeCloseTo(1, 1);
+});
+
+test('a leader whose events are behind slows down a writer on a follower, and so keeps its watchers', async () => {
+  const zoo = new SimulatedEnsemble({ seed: 1, network: IDEAL_NETWORK });
+  for (const { machine } of zoo.members) Object.assign(machine.world, { heapBytes: MIB });
+  await zoo.settle(zoo.startAll());
+  await zoo.simulation.runFor(3000);
+  const [leader, follower] = ['leading', 'following'].map((role) => zoo.members.find(({ state }) => state === role));
+  const open = (name: string, member?: SimulatedMember) =>
+    new SimulatedRawClient(zoo, name, member?.machine.name).openSession();
+  const [watcher, writer] = [await open('watcher', leader), await open('writer', follower)];
+  watcher.send('addWatch', { path: '/', mode: 1 });
+  await zoo.simulation.runFor(10);
+  slowDown(leader?.server as ZooKeeperServer, 10);
+  for (let count = 1; count <= 5; count++) {
+    writer.send('multi', changes(500));
+    await zoo.simulation.runUntil(() => writer.replies.length === count, { withinMs: 5000 });
+  }
+  await zoo.simulation.runFor(5000);
+  expect(watcher.isClosed, 'the leader took forwarded writes until its queue overflowed').toBe(false);
+  expect(eventsOf(watcher), 'events').toBe(5 * 500);
 });
 
 test.each([1, 3])('an ensemble keeps its guarantees if every other turn is long (seed %i)', async (seed) => {
