@@ -178,7 +178,7 @@ test('only a sample of the changes is timed, and it stands for the others', () =
   const time = { nowMs: 0.001, reads: 0 };
   const clock = { monotonicMs: () => ++time.reads && time.nowMs, atEndOfTurn() {} } as unknown as Clock;
   const timeShare = new TimeShare(clock);
-  const events = new EventQueue({ clock } as never, { timeShare } as never);
+  const events = new EventQueue({ clock } as never, { timeShare, memory: { heapBytes: 256 * MIB } } as never);
   for (let i = 0; i < 1000; i++) events.fire(() => (time.nowMs += 0.0507), '/', null);
   expect(time.reads, 'reading the clock for every change slows writes down').toBeLessThan(500);
   expect(timeShare.spentMs / time.nowMs, 'the charged share of the time').toBeCloseTo(1, 1);
