@@ -31,7 +31,7 @@ export class LeaderBroadcast implements Broadcast {
   private readonly epoch: bigint;
   private readonly leadership: Leadership;
   private readonly timeouts: LeaderTimeouts;
-  /** Zoowalk only: holds back the learners' requests, but never their ACKs, while too many bytes are uncommitted. */
+  /** Zoowalk only: holds back the learners' requests, but never their ACKs, while the leader is overloaded. */
   private readonly throttle: LearnerThrottle<LearnerProgress>;
   /**
    * Learners report their active sessions in reply to a PING. If the leader is late in pinging or reading, Zoowalk holds
@@ -140,6 +140,7 @@ export class LeaderBroadcast implements Broadcast {
     const { id, world, verifier, epochs } = this.member;
     invariant('leader-has-promised-no-later-epoch', epochs.accepted === this.epoch);
     this.health.dropLaggingFollowers();
+    this.server.touchSessions(this.throttle.resumingSessions());
     this.pingRounds.startRound(world.clock.monotonicMs(), this.throttle.isThrottling);
     this.learners.ping(this.server.proposals.pingZxid);
     const syncedIds = new Set([id, ...this.learners.syncedIds]);

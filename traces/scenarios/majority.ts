@@ -369,7 +369,7 @@ export default {
         show: { reason: 'reason' },
         marks: [{ at: 'const syncedIds' }, { at: 'containsQuorum' }],
         folds: [
-          { at: 'dropLaggingFollowers', lines: 3 },
+          { at: 'dropLaggingFollowers', lines: 4 },
           { at: '// Consults the oracle', lines: 2 },
         ],
       },

@@ -13,6 +13,7 @@ import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queu
 import { CATCH_UP_BUDGET_BYTES } from '#07-standalone-startup/back-pressure/request-budget.js';
 import { forwardedSizeBytes } from '#12-request-processors/request.js';
 import type { LeaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
+import type { SessionTimeout } from '#29-zab/channel/packet-codec.js';
 import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import { Fifo } from '#runtime/fifo.js';
@@ -70,6 +71,14 @@ export class LearnerThrottle<L extends ThrottledLearner> {
   /** Whether requests are waiting, in which case a learner's PING replies may be late too. */
   get isThrottling(): boolean {
     return this.queues.size > 0;
+  }
+
+  /** The sessions whose REVALIDATE is waiting. Their clients cannot ping meanwhile, so no learner reports them. */
+  *resumingSessions(): Generator<SessionTimeout> {
+    for (const { packets } of this.queues.values()) {
+      for (const packet of packets.toArray())
+        if (packet.type === PacketType.revalidate) yield { id: packet.sessionId, timeoutMs: packet.timeoutMs };
+    }
   }
 
   /** @returns whether the packet has to wait. The processor then gets it in its turn */

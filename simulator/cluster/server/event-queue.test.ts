@@ -7,6 +7,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { OPEN_ACL_UNSAFE, Perms } from '#06-network-protocol/znode/acls.js';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 import { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
@@ -184,25 +185,50 @@ test('only a sample of the changes is timed, and it stands for the others', () =
   expect(timeShare.spentMs / time.nowMs, 'the charged share of the time').toBeCloseTo(1, 1);
 });
 
-test('a leader whose events are behind slows down a writer on a follower, and so keeps its watchers', async () => {
-  const zoo = new SimulatedEnsemble({ seed: 1, network: IDEAL_NETWORK });
-  for (const { machine } of zoo.members) Object.assign(machine.world, { heapBytes: MIB });
-  await zoo.settle(zoo.startAll());
-  await zoo.simulation.runFor(3000);
-  const [leader, follower] = ['leading', 'following'].map((role) => zoo.members.find(({ state }) => state === role));
-  const open = (name: string, member?: SimulatedMember) =>
-    new SimulatedRawClient(zoo, name, member?.machine.name).openSession();
-  const [watcher, writer] = [await open('watcher', leader), await open('writer', follower)];
-  watcher.send('addWatch', { path: '/', mode: 1 });
-  await zoo.simulation.runFor(10);
-  slowDown(leader?.server as ZooKeeperServer, 10);
-  for (let count = 1; count <= 5; count++) {
-    writer.send('multi', changes(500));
-    await zoo.simulation.runUntil(() => writer.replies.length === count, { withinMs: 5000 });
+describe('a leader whose events are behind', () => {
+  async function startEnsemble(eventMs: number) {
+    const zoo = new SimulatedEnsemble({ seed: 1, network: IDEAL_NETWORK });
+    for (const { machine } of zoo.members) Object.assign(machine.world, { heapBytes: MIB });
+    await zoo.settle(zoo.startAll());
+    await zoo.simulation.runFor(3000);
+    const leader = zoo.leader as SimulatedMember;
+    const follower = zoo.members.find(({ state }) => state === 'following') as SimulatedMember;
+    const watcher = await new SimulatedRawClient(zoo, 'watcher', leader.machine.name).openSession();
+    const writer = await new SimulatedRawClient(zoo, 'writer', follower.machine.name).openSession();
+    watcher.send('addWatch', { path: '/', mode: 1 });
+    await zoo.simulation.runFor(10);
+    slowDown(leader.server as ZooKeeperServer, eventMs);
+    return { zoo, leader, follower, watcher, writer };
   }
-  await zoo.simulation.runFor(5000);
-  expect(watcher.isClosed, 'the leader took forwarded writes until its queue overflowed').toBe(false);
-  expect(eventsOf(watcher), 'events').toBe(5 * 500);
+
+  test('slows down a writer on a follower, and so keeps its watchers', async () => {
+    const { zoo, watcher, writer } = await startEnsemble(10);
+    for (let count = 1; count <= 5; count++) {
+      writer.send('multi', changes(500));
+      await zoo.simulation.runUntil(() => writer.replies.length === count, { withinMs: 5000 });
+    }
+    await zoo.simulation.runFor(5000);
+    expect(watcher.isClosed, 'the leader took forwarded writes until its queue overflowed').toBe(false);
+    expect(eventsOf(watcher), 'events').toBe(5 * 500);
+  });
+
+  test('keeps the session of a client that waits to resume it on a follower, but not that of a dead client', async () => {
+    const { zoo, leader, follower, writer } = await startEnsemble(100);
+    const { cnxns } = leader.server as ZooKeeperServer;
+    const connect = (name: string) =>
+      zoo.settle(zoo.connect(name, { to: Number(follower.id), sessionTimeoutMs: 4000 }));
+    const [waiting, dead] = [await connect('waiting'), await connect('dead')];
+    await zoo.settle(waiting.create('/waiting', '', { mode: CreateMode.ephemeral }));
+    await zoo.settle(dead.create('/dead', '', { mode: CreateMode.ephemeral }));
+    zoo.simulation.machine('dead').crash();
+    writer.send('multi', changes(1000));
+    await zoo.simulation.runUntil(() => cnxns.events.isBehind);
+    waiting.setData('/', '').catch(() => {});
+    await zoo.simulation.runFor(15_000);
+    expect(cnxns.events.isBehind, 'the events should take longer than this').toBe(true);
+    const remaining = ['/waiting', '/dead'].filter((path) => leader.server?.tree.get(path));
+    expect(remaining, 'the ephemeral znodes of the open sessions').toEqual(['/waiting']);
+  });
 });
 
 test.each([1, 3])('an ensemble keeps its guarantees if every other turn is long (seed %i)', async (seed) => {
