@@ -17,7 +17,7 @@ export interface World {
   readonly disk: Disk;
   readonly random: Random;
   readonly log: Log;
-  /** The limit on the process's heap. A simulated machine has none. */
+  /** The limit on the heap, less what the program itself takes. A simulated machine has none. */
   readonly heapBytes?: number;
 }
 

@@ -7,9 +7,9 @@ const BYTES_BY_PATH = new Map([
   ['/a', 2],
   ['/é', 2],
   ['/東', 4],
-  [LONG, 16_383],
-  [`${LONG}a`, 16_384],
-  [`${LONG}b`, 16_384],
+  [LONG, 24_574.5],
+  [`${LONG}a`, 24_576],
+  [`${LONG}b`, 24_576],
 ]);
 
 test.each([0, 511])('with %i other paths, behaves like a Set and adds up the memory of counted paths', (count) => {

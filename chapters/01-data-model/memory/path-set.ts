@@ -7,6 +7,8 @@ import { PathMap } from '#01-data-model/path-map.js';
 /** Even an empty `PathMap` takes 8 KiB, so a set uses a plain `Map` until it passes one of these. */
 const MAX_PLAIN_SIZE = 512;
 const MAX_PLAIN_CHARACTERS = 16_383;
+/** Longer strings can leave a third of each page of the heap unused. */
+const MAX_PACKED_BYTES = 0x1000;
 
 const UNCOUNTED = {};
 const COUNTED = {};
@@ -78,4 +80,7 @@ export class PathSet implements Set<string> {
 }
 
 /** V8 stores a string in one byte per character if all of them fit. */
-const sizeBytesOf = (path: string): number => (/[\u0100-\uffff]/.test(path) ? 2 * path.length : path.length);
+function sizeBytesOf(path: string): number {
+  const lengthBytes = /[\u0100-\uffff]/.test(path) ? 2 * path.length : path.length;
+  return lengthBytes > MAX_PACKED_BYTES ? 1.5 * lengthBytes : lengthBytes;
+}

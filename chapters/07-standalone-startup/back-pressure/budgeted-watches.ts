@@ -1,6 +1,6 @@
 /**
  * Zoowalk only: the server's watches as the `MemoryBudget` and the `EventQueue` need them. A watch shares the copy of its
- * path that the tree or another watch has. Sizes are estimates for V8 on 64 bits.
+ * path that another watch or the tree has. Sizes are estimates for V8 on 64 bits.
  *
  * A learner's watch manager may lack `budgetedPathsOf`, or use a plain `Set`. Only its watched paths are counted then. It
  * may also have members of any name, so the subclasses have only `#` fields.
@@ -101,7 +101,7 @@ class BudgetedManager extends WatchManager {
     }
     // The root is also stored under "".
     const treePath = path && this.#tree.get(path)?.path;
-    super.add(treePath ?? keyIn(this.entries(), path) ?? path, watcher, mode);
+    super.add(keyIn(this.entries(), path) ?? treePath ?? path, watcher, mode);
     // Only a one-shot watch ends with its znode.
     const paths = treePath === undefined || mode !== WatchMode.standard ? pathsOf(this, watcher) : undefined;
     if (paths instanceof PathSet) paths.countBytes(path);

@@ -8,6 +8,9 @@ import { RealLog } from '#runtime/node/real-log.node.js';
 import { RealNetwork } from '#runtime/node/real-network.node.js';
 import { RealRandom } from '#runtime/node/real-random.node.js';
 
+/** The heap of an idle server. */
+const PROGRAM_BYTES = 0x100_0000;
+
 export interface RealWorldOptions {
   /** Default: a `RealLog` that writes to standard error. */
   readonly log?: Log;
@@ -21,6 +24,6 @@ export function realWorld(options: RealWorldOptions = {}): World {
     disk: new RealDisk(),
     random: new RealRandom(),
     log,
-    heapBytes: heapLimitBytes(),
+    heapBytes: Math.max(heapLimitBytes() - PROGRAM_BYTES, heapLimitBytes() / 4),
   };
 }

@@ -148,12 +148,12 @@ describe('the memory budget closes only the connection that holds the most', () 
     ],
     [
       'watches on long paths',
-      (_, client, mebibytes) => client.send('exists', ...times(mebibytes, (i) => watchOf(`/${i}`.padEnd(MIB)))),
+      (_, client, mebibytes) => client.send('exists', ...times(mebibytes, (i) => watchOf(`/${i}`.padEnd(MIB / 1.5)))),
     ],
     [
       'persistent watches on znodes that have since been deleted',
       async ({ zoo, other }, client, mebibytes) => {
-        for (const path of times(mebibytes, (i) => `/${i}`.padEnd(MIB / 2, 'n'))) {
+        for (const path of times(mebibytes, (i) => `/${i}`.padEnd(MIB / 3, 'n'))) {
           await zoo.settle(other.create(path));
           client.send('addWatch', { path, mode: 0 });
           await zoo.simulation.runFor(100);
@@ -265,12 +265,12 @@ test('a single request cannot add watches far beyond the budget', async () => {
 
 test('a watch on a znode does not pay for the path that the tree already has', async () => {
   const { zoo, other, open } = await start();
-  const paths = times(15, (i) => `/${i}`.padEnd(MIB / 2, 'n'));
+  const paths = times(10, (i) => `/${i}`.padEnd(MIB / 2, 'n'));
   for (const path of paths) await zoo.settle(other.create(path));
   const watcher = await open('watcher');
   for (const name of ['getData', 'getChildren'] as const)
     watcher.send(name, ...paths.map((path) => ({ path, watch: true })));
-  await zoo.simulation.runUntil(() => watcher.isClosed || watcher.replies.length === 30);
+  await zoo.simulation.runUntil(() => watcher.isClosed || watcher.replies.length === 20);
   expect(watcher.isClosed).toBe(false);
 });
 
@@ -343,8 +343,8 @@ test('a short request whose `auth` entries expand takes the room of a long one',
 test('the budget shrinks as the tree grows', async () => {
   const { zoo, other, open } = await start();
   const watcher = await open('watcher');
-  watcher.send('exists', ...times(20, (i) => ({ path: `/${i}`.padEnd(MIB / 2), watch: true })));
-  await zoo.simulation.runUntil(() => watcher.replies.length === 20);
+  watcher.send('exists', ...times(13, (i) => ({ path: `/${i}`.padEnd(MIB / 2), watch: true })));
+  await zoo.simulation.runUntil(() => watcher.replies.length === 13);
   for (let i = 0; i < 14; i++) await zoo.settle(other.create(`/${i}`.padEnd(MIB / 2, 'n')));
   expect(watcher.isClosed).toBe(true);
 });

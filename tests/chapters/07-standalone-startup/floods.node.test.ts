@@ -110,6 +110,39 @@ async function expectServiceDuring(
   }
 }
 
+describe('long watched paths cost only a connection, and not the server', () => {
+  const RECURSIVE = { mode: 1, type: 5 };
+  const cases: [string, (path: string, first: RawSession, second: RawSession) => Promise<unknown>][] = [
+    ['if only two fit in a page of the heap', (path, first) => first.call('exists', { path, watch: true })],
+    [
+      'if they outlive both their znode and their first watcher',
+      async (path, first, second) => {
+        await first.ok('addWatch', { path, mode: RECURSIVE.mode });
+        await createNode(first, path);
+        await second.ok('addWatch', { path, mode: RECURSIVE.mode });
+        await first.ok('removeWatches', { path, type: RECURSIVE.type });
+        await first.ok('delete', { path, version: -1 });
+      },
+    ],
+  ];
+
+  test.each(cases)('%s', async (_, watch) => {
+    const smallProgram = ['--max-old-space-size=48', ...programArguments()];
+    await using server = await startZoowalkProcess({ program: smallProgram, config: SETTINGS });
+    using client = await openSession(server.port);
+    using first = await openSession(server.port);
+    using second = await openSession(server.port);
+    const check = await startWellBehaved(client, server.port, 'standalone');
+    const watchUntilClosed = async (): Promise<void> => {
+      for (let i = 0; ; i++) await watch(`/${i}`.padEnd(88_000, 'x'), first, second);
+    };
+    await expect(watchUntilClosed()).rejects.toThrow();
+    await eventually('the server logs why', () => /memory budget|heap limit/.test(server.logText()));
+    expect(server.logText(), 'the heap ran out before the budget').not.toContain('heap limit');
+    await check();
+  });
+});
+
 describe.each(SEEDS)('with seed %i', (seed) => {
   test('a standalone server with an audit log serves a well-behaved client during every flood', async () => {
     const random = new SeededRandom(seed).fork('standalone');
