@@ -159,7 +159,7 @@ export class EventQueue {
     return false;
   }
 
-  /** A follower or an observer cannot pause the writers on other servers. In a full queue, each new step runs an old one. */
+  /** A server that the quorum does not need cannot slow down the writers on others. In a full queue, each new step runs an old one. */
   private limitSize(): void {
     const { memory, timeShare } = this.cnxns;
     const maxBytes = MAX_SIZE * memory.heapBytes;

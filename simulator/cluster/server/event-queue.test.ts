@@ -185,35 +185,55 @@ test('only a sample of the changes is timed, and it stands for the others', () =
   expect(timeShare.spentMs / time.nowMs, 'the charged share of the time').toBeCloseTo(1, 1);
 });
 
-describe('a leader whose events are behind', () => {
-  async function startEnsemble(eventMs: number) {
+describe('in an ensemble', () => {
+  /** The servers in `slowState` have a watcher each. The writer uses another server. */
+  async function startEnsemble(slowState: 'leading' | 'following', eventMs: number) {
     const zoo = new SimulatedEnsemble({ seed: 1, network: IDEAL_NETWORK });
     for (const { machine } of zoo.members) Object.assign(machine.world, { heapBytes: MIB });
     await zoo.settle(zoo.startAll());
     await zoo.simulation.runFor(3000);
-    const leader = zoo.leader as SimulatedMember;
-    const follower = zoo.members.find(({ state }) => state === 'following') as SimulatedMember;
-    const watcher = await new SimulatedRawClient(zoo, 'watcher', leader.machine.name).openSession();
-    const writer = await new SimulatedRawClient(zoo, 'writer', follower.machine.name).openSession();
-    watcher.send('addWatch', { path: '/', mode: 1 });
+    const open = (name: string, { machine }: SimulatedMember) =>
+      new SimulatedRawClient(zoo, name, machine.name).openSession();
+    const other = zoo.members.find(({ state }) => state !== slowState) as SimulatedMember;
+    const writer = await open('writer', other);
+    const slow = zoo.members.filter(({ state }) => state === slowState);
+    const watchers: SimulatedRawClient[] = [];
+    for (const member of slow) watchers.push(await open('watcher', member));
+    for (const watcher of watchers) watcher.send('addWatch', { path: '/', mode: 1 });
     await zoo.simulation.runFor(10);
-    slowDown(leader.server as ZooKeeperServer, eventMs);
-    return { zoo, leader, follower, watcher, writer };
+    for (const { server } of slow) slowDown(server as ZooKeeperServer, eventMs);
+    return { zoo, leader: zoo.leader as SimulatedMember, other, slow, watchers, writer };
   }
 
-  test('slows down a writer on a follower, and so keeps its watchers', async () => {
-    const { zoo, watcher, writer } = await startEnsemble(10);
-    for (let count = 1; count <= 5; count++) {
-      writer.send('multi', changes(500));
-      await zoo.simulation.runUntil(() => writer.replies.length === count, { withinMs: 5000 });
+  test.each(['leading', 'following'] as const)(
+    '%s servers that are behind slow down a writer on another server, and so keep their watchers',
+    async (state) => {
+      const { zoo, watchers, writer } = await startEnsemble(state, 10);
+      for (let count = 1; count <= 6; count++) {
+        writer.send('multi', changes(500));
+        await zoo.simulation.runUntil(() => writer.replies.length === count, { withinMs: 2000 });
+      }
+      await zoo.simulation.runFor(5000);
+      for (const watcher of watchers) {
+        expect(watcher.isClosed, 'the writes went on until the queue overflowed').toBe(false);
+        expect(eventsOf(watcher), 'events').toBe(6 * 500);
+      }
+    },
+  );
+
+  test('followers that are far behind still acknowledge within `syncLimit`', async () => {
+    const { zoo, slow, watchers, writer } = await startEnsemble('following', 100);
+    for (const steps of [1000, 1, 1, 1]) {
+      const count = writer.replies.length + 1;
+      writer.send('multi', changes(steps));
+      await zoo.simulation.runUntil(() => writer.replies.length === count, { withinMs: 5100 });
     }
-    await zoo.simulation.runFor(5000);
-    expect(watcher.isClosed, 'the leader took forwarded writes until its queue overflowed').toBe(false);
-    expect(eventsOf(watcher), 'events').toBe(5 * 500);
+    expect(slow[0]?.server?.cnxns.events.isBehind, 'the events should take longer than this').toBe(true);
+    expect(watchers.map(({ isClosed }) => isClosed)).toEqual([false, false]);
   });
 
-  test('keeps the session of a client that waits to resume it on a follower, but not that of a dead client', async () => {
-    const { zoo, leader, follower, writer } = await startEnsemble(100);
+  test('a leader that is behind keeps the session of a client that waits to resume it on a follower, but not a dead one', async () => {
+    const { zoo, leader, other: follower, writer } = await startEnsemble('leading', 100);
     const { cnxns } = leader.server as ZooKeeperServer;
     const connect = (name: string) =>
       zoo.settle(zoo.connect(name, { to: Number(follower.id), sessionTimeoutMs: 4000 }));
