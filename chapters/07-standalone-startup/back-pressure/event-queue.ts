@@ -159,7 +159,10 @@ export class EventQueue {
     return false;
   }
 
-  /** A server that the quorum does not need cannot slow down the writers on others. In a full queue, each new step runs an old one. */
+  /**
+   * Back-pressure does not bound the queue, because the quorum may commit without this server. In a full queue, each new
+   * step runs an old one.
+   */
   private limitSize(): void {
     const { memory, timeShare } = this.cnxns;
     const maxBytes = MAX_SIZE * memory.heapBytes;

@@ -30,11 +30,11 @@ export class AckDelay {
   }
 
   onLogged(txn: LoggedTxn): void {
-    if (this.timer === null && !this.events.isBehind) {
-      this.next.onLogged(txn);
-      return;
-    }
     if (this.timer === null) {
+      if (!this.events.isBehind) {
+        this.next.onLogged(txn);
+        return;
+      }
       this.timer = this.clock.schedule(this.maxDelayMs, () => this.release());
       this.events.onCaughtUp = () => this.release();
     }

@@ -18,12 +18,13 @@ export interface RealWorldOptions {
 
 export function realWorld(options: RealWorldOptions = {}): World {
   const log = options.log ?? new RealLog();
+  const limitBytes = heapLimitBytes();
   return {
     clock: new RealClock(),
     network: new RealNetwork(log),
     disk: new RealDisk(),
     random: new RealRandom(),
     log,
-    heapBytes: Math.max(heapLimitBytes() - PROGRAM_BYTES, heapLimitBytes() / 4),
+    heapBytes: Math.max(limitBytes - PROGRAM_BYTES, limitBytes / 4),
   };
 }

@@ -152,7 +152,7 @@ describe('a queue that outgrows a quarter of the heap', () => {
     return { watcher, writer, time, warnings };
   }
 
-  test('sends only the events that make room, so it closes nobody if that takes less than 3 s', async () => {
+  test('sends only the events that make room, and closes no connection if that takes less than 3 s', async () => {
     const { watcher, warnings } = await overflow(0.4);
     expect(warnings, 'sending the whole queue at once takes too long').toEqual([]);
     expect(eventsOf(watcher), 'events').toBe(12_000);
@@ -215,7 +215,7 @@ describe('in an ensemble', () => {
       }
       await zoo.simulation.runFor(5000);
       for (const watcher of watchers) {
-        expect(watcher.isClosed, 'the writes went on until the queue overflowed').toBe(false);
+        expect(watcher.isClosed, 'the writes continued until the queue overflowed').toBe(false);
         expect(eventsOf(watcher), 'events').toBe(6 * 500);
       }
     },
