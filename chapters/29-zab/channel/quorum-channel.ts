@@ -59,7 +59,6 @@ export class QuorumChannel implements ConnectionHandler {
   /** Buffers the incoming bytes, and passes each complete record to the current reader. */
   private readonly input = new RecordParser((error) => this.fail(error));
   private readTimeout: ReadTimeout | null = null;
-  /** Whether the socket is paused because of `MAX_UNREAD_BYTES`. */
   private isPaused = false;
   private isThrottled = false;
 
@@ -268,7 +267,7 @@ export class QuorumChannel implements ConnectionHandler {
     this.lastReceivedMs = this.clock.monotonicMs();
     const lastActivityMs = (): number => {
       // A paused socket receives nothing, which is not the peer's fault.
-      if (this.isPaused || this.isThrottled) this.lastReceivedMs = this.clock.monotonicMs();
+      if (this.isPaused) this.lastReceivedMs = this.clock.monotonicMs();
       return Math.max(this.lastReceivedMs, this.lastTransferMs);
     };
     const onTimeout = (): void => this.close(`timed out: nothing received for ${timeoutMs} ms`);
@@ -277,20 +276,25 @@ export class QuorumChannel implements ConnectionHandler {
 
   /** Stops or resumes reading from the socket during `readPackets`. What has already arrived is still delivered. */
   setThrottled(isThrottled: boolean): void {
-    if (isThrottled === this.isThrottled || this.failure) return;
     this.isThrottled = isThrottled;
+    this.pauseOrResume();
+  }
+
+  /** A paused socket reports neither silence nor a reset, so a reader must get the rest of its record, however long. */
+  private pauseOrResume(): void {
+    const { hasReader, unreadBytes } = this.input;
+    const mustPause = this.isThrottled || (!hasReader && unreadBytes >= MAX_UNREAD_BYTES);
+    if (mustPause === this.isPaused || this.failure) return;
+    this.isPaused = mustPause;
     this.lastReceivedMs = this.clock.monotonicMs();
-    if (isThrottled) this.connection?.pause();
+    if (mustPause) this.connection?.pause();
     else this.connection?.resume();
   }
 
   private startReading<T>(reader: Reader<T>): Promise<void> {
     if (this.failure) return Promise.reject(this.failure);
     const done = this.input.startReader(reader);
-    if (this.isPaused && this.input.unreadBytes < MAX_UNREAD_BYTES) {
-      this.isPaused = false;
-      this.connection?.resume();
-    }
+    this.pauseOrResume();
     return done;
   }
 
@@ -301,9 +305,7 @@ export class QuorumChannel implements ConnectionHandler {
     if (this.isStreaming) this.lastTransferMs = this.lastReceivedMs;
     this.input.push(chunk);
     this.tap?.onBytes(chunk.length);
-    if (this.input.hasReader || this.isPaused || this.input.unreadBytes < MAX_UNREAD_BYTES) return;
-    this.isPaused = true;
-    this.connection?.pause();
+    this.pauseOrResume();
   }
 
   // ------------------------------------------------------------------------------------------- closing
