@@ -19,12 +19,8 @@ import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-ser
 import { PacketType } from '#29-zab/quorum-packets.js';
 
 const TXN_HEADER_BYTES = 32;
-const COMMIT_TYPES: readonly number[] = [
-  PacketType.commit,
-  PacketType.commitAndActivate,
-  PacketType.inform,
-  PacketType.informAndActivate,
-];
+const ACTIVATION_TYPES: readonly number[] = [PacketType.commitAndActivate, PacketType.informAndActivate];
+const COMMIT_TYPES: readonly number[] = [PacketType.commit, PacketType.inform, ...ACTIVATION_TYPES];
 
 export class LearnerZooKeeperServer {
   readonly log: MemberLog;
@@ -73,22 +69,23 @@ export class LearnerZooKeeperServer {
     this.zkServer.start();
   }
 
-  /** Called after the role has processed the packet. */
+  /** Called after the role has processed the packet. @throws {ChannelError} if a new configuration ends the role */
   afterPacket(record: QuorumPacket): void {
     const { movedSession } = decodeMovedSession(record.type === PacketType.ping ? record.data : null);
     if (movedSession !== undefined) this.zkServer.closeSessionConnection(movedSession);
     this.recordMetrics(record);
+    if (!ACTIVATION_TYPES.includes(record.type)) return;
+    // The reconfig's client gets its reply. All followers then leave at this packet, so none is ahead of the successor.
+    this.zkServer.onBatchDone();
+    this.upstream.reconfig.checkConfiguration();
   }
 
-  /** Called after the last packet that has arrived so far. @throws {ChannelError | LogStalledError} if the role must end */
+  /** Called after the last packet that has arrived so far. @throws {LogStalledError} */
   onBatchDone(): void {
     const { zkServer, log } = this;
-    const { pendingTxns, reconfig } = this.upstream;
-    zkServer.limits.requestBudget.isLogBehind = log.isBehind(pendingTxns.sizeBytes);
+    zkServer.limits.requestBudget.isLogBehind = log.isBehind(this.upstream.pendingTxns.sizeBytes);
     zkServer.onBatchDone();
     this.throwIfLogStalled();
-    // After `onBatchDone`, so that the client that requested a reconfig gets its reply.
-    reconfig.checkConfiguration();
   }
 
   stop(): Promise<void> {
