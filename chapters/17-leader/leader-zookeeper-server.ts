@@ -9,7 +9,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
-import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
@@ -29,7 +29,7 @@ import { LeaderStats } from '#17-leader/stats/leader-stats.js';
 import { encodeRevalidateResult, type SessionTimeout } from '#29-zab/channel/packet-codec.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberLog } from '#29-zab/member/member-log.js';
-import type { RequestPacket, RevalidatePacket } from '#29-zab/quorum-packets.js';
+import { epochZxid, type RequestPacket, type RevalidatePacket } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 export interface Proposal extends LoggedTxn {
@@ -65,8 +65,6 @@ export class LeaderZooKeeperServer {
   readonly proposals: Proposals<Proposal>;
   /** Counts the uncommitted bytes, for back-pressure. */
   readonly backlog: ProposalBacklog;
-  lastProposedZxid = NO_ZXID;
-  private lastCommittedZxid = NO_ZXID;
   private isOutOfZxids = false;
   private readonly dependencies: LeaderZooKeeperServerDependencies;
   /** Passes writes to the prep processor, which calls `propose`, and tracks all sessions. */
@@ -137,14 +135,14 @@ export class LeaderZooKeeperServer {
 
   /** The prep processor has turned a write into a transaction with the next zxid. */
   private propose(request: Request): void {
+    const { epoch, leadership } = this.dependencies;
     const { txn } = request;
     invariant('only-transactions-are-proposed', txn !== null);
     const proposal = { zxid: txn.header.zxid, bytes: encodeTransaction(txn), request };
     this.stats.onProposal(proposal);
     this.backlog.onProposal(request, proposal.bytes.length);
     this.isOutOfZxids = !this.proposals.propose(proposal);
-    if (!this.isOutOfZxids) this.lastProposedZxid = proposal.zxid;
-    else this.dependencies.leadership.stepDown(`epoch ${this.dependencies.epoch} has run out of zxids`);
+    if (this.isOutOfZxids) leadership.stepDown(`epoch ${epoch} has run out of zxids`);
   }
 
   /** The leader acknowledges its own proposals like any follower, once they are durable. */
@@ -163,15 +161,17 @@ export class LeaderZooKeeperServer {
   /** A quorum has acknowledged a proposal. */
   private apply(proposal: Proposal): void {
     const { zxid, bytes, request } = proposal;
-    invariant('commits-are-consecutive', this.lastCommittedZxid === NO_ZXID || zxid === this.lastCommittedZxid + 1n);
-    invariant('only-proposals-are-committed', zxid <= this.dependencies.member.database.lastAppendedZxid);
-    this.lastCommittedZxid = zxid;
+    const { member, epoch } = this.dependencies;
+    const { tree, lastAppendedZxid, committedLog } = member.database;
+    const previousZxid = tree.lastProcessedZxid > epochZxid(epoch) ? tree.lastProcessedZxid : epochZxid(epoch);
+    invariant('commits-are-consecutive', zxid === previousZxid + 1n);
+    invariant('only-proposals-are-committed', zxid <= lastAppendedZxid);
     this.stats.onCommit(proposal);
     this.backlog.onCommit(request, bytes.length);
     this.dependencies.onCommit?.();
     this.reconfig?.onCommit(zxid);
 
-    this.dependencies.member.database.committedLog.add(proposal);
+    committedLog.add(proposal);
     this.finalProcessor.process(request);
   }
 
@@ -183,9 +183,9 @@ export class LeaderZooKeeperServer {
   private startReadBarrier(callback: () => void): void {
     // A write that got no zxid never commits, and nothing may overtake it.
     if (this.isOutOfZxids) return;
-    const barrierZxid = this.lastProposedZxid;
+    const { tree, lastAppendedZxid: barrierZxid } = this.dependencies.member.database;
     this.proposals.readBarrier(() => {
-      invariant('sync-is-answered-after-all-earlier-commits', this.lastCommittedZxid >= barrierZxid);
+      invariant('sync-is-answered-after-all-earlier-commits', tree.lastProcessedZxid >= barrierZxid);
       callback();
     });
   }
@@ -227,8 +227,8 @@ export class LeaderZooKeeperServer {
 
   /**
    * In Zoowalk the answer waits like a `sync`. An expiry is final only once it is committed, and a deposed leader may not
-   * know the session at all. And a write from the client's last connection may be uncommitted: a read would overtake it,
-   * and a learner could mistake it for a new one, because a client may start its xids over.
+   * know that the session has begun or ended. And a write from the client's last connection may be uncommitted: a read
+   * would overtake it, and a learner could mistake it for a new one, because a client may start its xids over.
    */
   private moveSession(
     session: Session | undefined,
@@ -242,9 +242,7 @@ export class LeaderZooKeeperServer {
         this.dependencies.onSessionMoving?.(session);
         this.chain.onSessionMoved(session, timeoutMs, to);
       }
-      const isIdle = this.lastCommittedZxid === this.lastProposedZxid && this.proposals.pendingSyncCount === 0;
-      if (isOpen && isIdle) answer(true);
-      else this.startReadBarrier(() => answer(isOpen));
+      this.startReadBarrier(() => answer(isOpen));
     });
   }
 }

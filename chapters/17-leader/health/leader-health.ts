@@ -40,14 +40,13 @@ export class LeaderHealth {
   }
 
   onAck(learner: LearnerProgress, ackedZxid: Zxid): void {
-    this.syncLimitChecks.get(learner)?.updateAck(ackedZxid, this.server.lastProposedZxid);
+    this.syncLimitChecks.get(learner)?.updateAck(ackedZxid, this.member.database.lastAppendedZxid);
   }
 
   /** Disconnects the followers that have left a proposal unacknowledged for `syncLimit`. Call this once per ping round. */
   dropLaggingFollowers(): void {
-    const { lastProposedZxid } = this.server;
     for (const learner of this.learners.synced) {
-      const overdueZxid = this.syncLimitChecks.get(learner)?.check(lastProposedZxid) ?? null;
+      const overdueZxid = this.syncLimitChecks.get(learner)?.check(this.member.database.lastAppendedZxid) ?? null;
       if (overdueZxid === null) continue;
       learner.channel.close(`has not acknowledged proposal 0x${hex(overdueZxid)} within syncLimit; check its disk`);
     }
