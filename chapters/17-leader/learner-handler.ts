@@ -18,6 +18,7 @@ import { forceSnapshot } from '#16-leader-follower-sync/extensions/forced-snapsh
 import { withHistoryInMemory } from '#16-leader-follower-sync/extensions/history-in-memory.js';
 import { syncFollower } from '#16-leader-follower-sync/synchronization.js';
 import { LearnerLimits } from '#17-leader/health/learner-limits.js';
+import { configurationFor } from '#17-leader/reconfig/learner-configuration.js';
 import type { LearnerTraffic } from '#17-leader/stats/learner-traffic.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
 import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
@@ -113,7 +114,7 @@ export class LearnerHandler {
     learner.phase = 'synchronization';
     // Reads older transactions from the log if a DIFF needs them, while commits continue, and then calls back once.
     await withHistoryInMemory(master.member.database, lastZxid, channel, () => this.startTransfer(learner, lastZxid));
-    await this.proposeNewLeader(epoch);
+    await this.proposeNewLeader(epoch, configurationFor(info, master.member.membership));
 
     learner.phase = 'broadcast';
     await this.joinBroadcast(learner, epoch);
@@ -158,9 +159,8 @@ export class LearnerHandler {
    * Sends NEWLEADER and waits for its ACK. A fuzzy snapshot contains parts of the transactions that commit while it is
    * being sent. Those precede NEWLEADER, so the state that the learner persists matches its zxid.
    */
-  private async proposeNewLeader(epoch: bigint): Promise<void> {
+  private async proposeNewLeader(epoch: bigint, configuration: string): Promise<void> {
     const { channel, limits } = this;
-    const configuration = this.master.member.membership.latest.toText();
     channel.send(encodePacket({ type: PacketType.newLeader, epoch, configuration }));
     limits.onNewLeaderSent();
     for (;;) {

@@ -31,9 +31,8 @@ export interface MasterAddress {
 export interface MasterConnection {
   readonly masterId: ServerId;
   readonly channel: QuorumChannel;
+  /** The channel delivers it again. */
   readonly reply: QuorumPacket;
-  /** A view of the channel in which `reply` has not been read yet. */
-  readonly handshakeChannel: Pick<QuorumChannel, 'readPacket' | 'send'>;
 }
 
 /** The connection of a learner that has synchronized, and the state that carries over into the broadcast phase. */
@@ -115,8 +114,8 @@ export class LeaderConnector {
         replyDeadlineMs = clock.monotonicMs() + timeoutMs;
         channel.setReadTimeoutMs(timeoutMs);
         sendFirstPacket(channel);
-        const reply = await channel.readPacket();
-        return { masterId: candidate.id, channel, reply, handshakeChannel: withUnreadPacket(reply, channel) };
+        const [reply] = (await channel.peekPacketsUntil(() => true)) as [QuorumPacket];
+        return { masterId: candidate.id, channel, reply };
       } catch (error) {
         if (!(error instanceof ChannelError) || this.isStopped) throw error;
         // A leader is silent until it has a quorum, so only the deadline limits the attempts that end in silence.
@@ -138,11 +137,6 @@ export class LeaderConnector {
     });
     this.pendingSleep = null;
   }
-}
-
-function withUnreadPacket(first: QuorumPacket, channel: QuorumChannel): Pick<QuorumChannel, 'readPacket' | 'send'> {
-  const unread = [first];
-  return { readPacket: async () => unread.shift() ?? channel.readPacket(), send: (packet) => channel.send(packet) };
 }
 
 /** @returns the first candidate with the fewest attempts */

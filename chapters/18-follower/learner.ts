@@ -89,16 +89,16 @@ export class Learner implements Role {
 
     // Phase 1, discovery: learn the new epoch, and promise never to follow a leader of an earlier one.
     const connection = await this.connector.connectToLeader((channel) => this.sendLearnerInfo(channel));
-    const { masterId, channel, handshakeChannel } = connection;
+    const { masterId, channel } = connection;
     channel.setReadTimeoutMs(member.quorumSettings.initLimitTicks * member.serverConfig.tickTimeMs);
-    // The connector has already read LEADERINFO. This view of the channel delivers it again.
-    const epoch = await acceptEpoch(handshakeChannel, member.epochs, lastZxid);
+    const epoch = await acceptEpoch(channel, member.epochs, lastZxid);
     // The leader is trusted with any size: its znodes may be larger than this server accepts from clients.
     channel.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
 
     // Phase 2, synchronization: adopt the leader's history.
     // The tap attaches itself to the channel, to send keep-alive packets and to notice changes of membership.
     const tap = new SyncTap(connection, member, this.vote.leader);
+    if (member.quorumSettings.reconfigEnabled) await tap.readAhead();
     const pendingTxns = await syncWithLeader(channel, member, epoch);
     tap.finish();
     if (pendingTxns === null) return null;

@@ -1,14 +1,14 @@
 /**
  * A learner's side of dynamic reconfiguration. These packets change its configuration, besides their usual effect:
  *
- *     PROPOSAL of a reconfig      proposes the new configuration, which is persisted before the transaction is logged
+ *     NEWLEADER                   proposes the leader's latest configuration, in place of any earlier proposal
+ *     UPTODATE                    activates that one, unless it is a reconfig that is still waiting for its commit
+ *     PROPOSAL of a reconfig      proposes the new configuration
  *     COMMITANDACTIVATE           activates it, and names the next leader
  *     INFORMANDACTIVATE           both steps at once, for an observer
- *     NEWLEADER                   proposes the leader's latest configuration, which is persisted before the ACK
- *     UPTODATE                    activates that one, unless it is a reconfig that is still waiting for its commit
  *
- * A plain COMMIT activates nothing by itself. A prospective leader sends one for every transaction in its log, before a
- * joint quorum has acknowledged NEWLEADER.
+ * The reconfigs before NEWLEADER are only history. A configuration is always persisted before the transactions that come
+ * with it, so a crash can leave it ahead of the log, but never behind.
  *
  * @apache server.quorum.Learner#syncWithLeader, server.quorum.Follower#processPacket, server.quorum.QuorumPeer#processReconfig
  */
@@ -28,6 +28,7 @@ import {
   type CommitAndActivatePacket,
   type CommitPacket,
   epochZxid,
+  type HandshakePacket,
   type InformAndActivatePacket,
   type InformPacket,
   type LeaderPacket,
@@ -45,13 +46,8 @@ export class LearnerReconfig {
   private readonly leaderId: ServerId;
   /** This server's role when it connected. */
   private readonly role: PeerRole;
-  /** What NEWLEADER carried. */
-  private newLeader: { readonly configuration: QuorumVerifier; readonly isFromCurrentEpoch: boolean } | null = null;
-  /** The last reconfig with a plain COMMIT. A later one proves that it is committed, because a leader allows only one at a time. */
-  private inherited: QuorumVerifier | null = null;
-  private isSnapshot = false;
-  /** A proposal that the leader lacks. It stays pending for as long as this server's old log may survive a crash. */
-  private withdrawn: QuorumVerifier | null = null;
+  /** The epoch of NEWLEADER; null until that has brought a configuration. */
+  private epoch: bigint | null = null;
   /** The committed configuration at the last `checkConfiguration`. */
   private knownConfiguration: QuorumVerifier;
 
@@ -64,6 +60,7 @@ export class LearnerReconfig {
 
   /** Call this with every packet of the synchronization phase, before the packet is processed. @throws {ChannelError} */
   onSyncPacket(packet: LeaderPacket): void {
+    if (this.epoch === null && packet.type !== PacketType.newLeader) return;
     switch (packet.type) {
       case PacketType.proposal:
         this.onProposal(packet);
@@ -76,9 +73,6 @@ export class LearnerReconfig {
       case PacketType.informAndActivate:
         this.onInform(packet);
         return;
-      case PacketType.snap:
-        this.isSnapshot = true;
-        return;
       case PacketType.newLeader:
         this.onNewLeader(packet);
         return;
@@ -86,7 +80,7 @@ export class LearnerReconfig {
         this.onUpToDate();
         return;
       default:
-        packet.type satisfies (typeof PacketType)['leaderInfo' | 'diff' | 'trunc' | 'ping' | 'revalidate' | 'sync'];
+        packet satisfies HandshakePacket | { type: (typeof PacketType)['ping' | 'revalidate' | 'sync'] };
     }
   }
 
@@ -94,26 +88,21 @@ export class LearnerReconfig {
   onProposal({ txn }: Pick<ProposalPacket, 'txn'>): void {
     const { membership } = this.member;
     const configuration = this.configurationIn(txn);
-    if (configuration === null) return;
-    this.activateInherited();
-    // Synchronization may replay a reconfig that this server has already superseded.
-    if (configuration.version > membership.latest.version) membership.propose(configuration);
+    if (configuration === null || configuration.version <= membership.latest.version) return;
+    // A leader allows one change at a time, so NEWLEADER's configuration is committed even if UPTODATE is yet to come.
+    this.activate(membership.latest, null);
+    membership.propose(configuration);
   }
 
   onCommit(packet: CommitPacket | CommitAndActivatePacket): void {
     const { proposed } = this.member.membership;
-    if (proposed?.version !== packet.zxid) return;
-    if (packet.type === PacketType.commitAndActivate) this.activate(proposed, packet.designatedLeaderId);
-    else this.inherited = proposed;
+    if (packet.type === PacketType.commitAndActivate && proposed?.version === packet.zxid)
+      this.activate(proposed, packet.designatedLeaderId);
   }
 
   /** @throws {ChannelError} if the configuration cannot be parsed */
   onInform(packet: InformPacket | InformAndActivatePacket): void {
-    if (packet.type === PacketType.inform) {
-      this.onProposal(packet);
-      this.onCommit({ type: PacketType.commit, zxid: packet.txn.zxid });
-      return;
-    }
+    if (packet.type === PacketType.inform) return;
     const configuration = this.configurationIn(packet.txn);
     if (configuration !== null) this.activate(configuration, packet.designatedLeaderId);
   }
@@ -138,29 +127,16 @@ export class LearnerReconfig {
   private onNewLeader({ configuration: text, epoch }: NewLeaderPacket): void {
     const { membership, quorumSettings } = this.member;
     if (text === null || !quorumSettings.reconfigEnabled) return;
-    const configuration = this.parseConfiguration(text);
-    // A configuration's version is the zxid of its reconfig.
-    const isFromCurrentEpoch =
-      configuration.version > epochZxid(epoch) && epochOf(configuration.version as Zxid) === epoch;
-    if (isFromCurrentEpoch) this.activateInherited();
-    if (this.isSnapshot && configuration.version <= membership.version) this.withdrawn = membership.proposed;
-    else membership.propose(configuration);
-    this.newLeader = { configuration, isFromCurrentEpoch };
+    membership.propose(this.parseConfiguration(text));
+    this.epoch = epoch;
   }
 
   private onUpToDate(): void {
-    if (this.newLeader === null) return;
     const { membership, database } = this.member;
-    const { configuration, isFromCurrentEpoch } = this.newLeader;
-    if (this.withdrawn !== null && this.withdrawn === membership.proposed) membership.propose(configuration);
-    // A reconfig that this leader proposed itself may never commit.
-    const isUncommitted = isFromCurrentEpoch && configuration.version > database.tree.lastProcessedZxid;
-    if (!isUncommitted) this.activate(configuration, null);
-  }
-
-  private activateInherited(): void {
-    if (this.inherited !== null) this.activate(this.inherited, null);
-    this.inherited = null;
+    // A configuration's version is the zxid of its reconfig. One that this leader proposed itself may never commit.
+    const version = membership.latest.version as Zxid;
+    const isFromThisLeader = epochOf(version) === this.epoch && version > epochZxid(this.epoch);
+    if (!isFromThisLeader || version <= database.tree.lastProcessedZxid) this.activate(membership.latest, null);
   }
 
   private activate(configuration: QuorumVerifier, designatedLeaderId: ServerId | null): void {

@@ -28,6 +28,15 @@ export class SyncTap implements ChannelTap {
     channel.tap = this;
   }
 
+  /**
+   * Keeps the leader's history out of the log until its configuration has arrived, in NEWLEADER. If the connection broke
+   * in between, this server could win an election with the new history and its old configuration. A snapshot needs no
+   * such care, because it is installed only after NEWLEADER.
+   */
+  async readAhead(): Promise<void> {
+    await this.channel.peekPacketsUntil(({ type }) => type === PacketType.newLeader || type === PacketType.snap);
+  }
+
   onBytes(lengthBytes: number): void {
     this.progress?.onBytes(lengthBytes);
   }

@@ -14,7 +14,8 @@ import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { BacklogLimit } from '#29-zab/channel/backlog-limit.js';
 import { CHUNK_BYTES, PacketQueue } from '#29-zab/channel/packet-queue.js';
 import { ReadTimeout } from '#29-zab/channel/read-timeout.js';
-import { type Reader, RecordParser } from '#29-zab/channel/record-parser.js';
+import { RecordParser } from '#29-zab/channel/record-parser.js';
+import { Fifo } from '#runtime/fifo.js';
 import { formatAddress } from '#runtime/network-error.js';
 
 /** The connection has ended or must end. The message completes a sentence about the peer: "closed the connection". */
@@ -22,9 +23,9 @@ export class ChannelError extends Error {
   override readonly name = 'ChannelError';
 }
 
-/** Watches what a channel receives, whichever code is reading from it. Set it before that code starts to read. */
+/** Watches what a channel receives, whichever code is reading from it. */
 export interface ChannelTap {
-  /** Called with each packet before its reader gets it. An exception ends the connection. */
+  /** Called once with each packet, before any reader gets it. An exception ends the connection. */
   onPacket(packet: QuorumPacket): void;
   /** Called after each chunk from the socket has been read or buffered. */
   onBytes(lengthBytes: number): void;
@@ -58,6 +59,7 @@ export class QuorumChannel implements ConnectionHandler {
 
   /** Buffers the incoming bytes, and passes each complete record to the current reader. */
   private readonly input = new RecordParser((error) => this.fail(error));
+  private readonly peekedPackets = new Fifo<QuorumPacket>();
   private readTimeout: ReadTimeout | null = null;
   private isPaused = false;
   private isThrottled = false;
@@ -222,14 +224,26 @@ export class QuorumChannel implements ConnectionHandler {
    * Delivers packets to `onPacket` until it returns true. An exception from it ends the connection.
    * @throws {ChannelError} (as a rejection) if the connection ends first; also whatever `onPacket` throws
    */
-  readPacketsUntil(onPacket: (packet: QuorumPacket) => boolean, onBatchEnd?: () => void): Promise<void> {
-    return this.startReading({
-      read: QuorumPacket.read,
-      tap: this.tap,
-      onValue: onPacket,
-      isEndless: false,
-      onBatchEnd,
+  async readPacketsUntil(onPacket: (packet: QuorumPacket) => boolean, onBatchEnd?: () => void): Promise<void> {
+    for (let packet = this.peekedPackets.shift(); packet; packet = this.peekedPackets.shift()) {
+      if (onPacket(packet)) return;
+    }
+    const onValue = (packet: QuorumPacket): boolean => {
+      this.tap?.onPacket(packet);
+      return onPacket(packet);
+    };
+    return this.readUntil(QuorumPacket.read, onValue, onBatchEnd);
+  }
+
+  /** Reads ahead, and keeps the packets for the next readers. @throws {ChannelError} (as a rejection) */
+  async peekPacketsUntil(isLast: (packet: QuorumPacket) => boolean): Promise<QuorumPacket[]> {
+    const packets: QuorumPacket[] = [];
+    await this.readPacketsUntil((packet) => {
+      packets.push(packet);
+      return isLast(packet);
     });
+    for (const packet of packets) this.peekedPackets.push(packet);
+    return packets;
   }
 
   /**
@@ -241,7 +255,10 @@ export class QuorumChannel implements ConnectionHandler {
     onValue: (value: T) => boolean,
     onBatchEnd?: () => void,
   ): Promise<void> {
-    return this.startReading({ read, tap: null, onValue, isEndless: false, onBatchEnd });
+    if (this.failure) return Promise.reject(this.failure);
+    const done = this.input.startReader({ read, onValue, onBatchEnd });
+    this.pauseOrResume();
+    return done;
   }
 
   /**
@@ -250,13 +267,10 @@ export class QuorumChannel implements ConnectionHandler {
    * @returns never resolves; rejects when the connection ends or a callback throws
    */
   readPackets(onPacket: (packet: QuorumPacket) => void, onBatchEnd: () => void): Promise<void> {
-    return this.startReading({
-      read: QuorumPacket.read,
-      tap: this.tap,
-      onValue: onPacket,
-      isEndless: true,
-      onBatchEnd,
-    });
+    return this.readPacketsUntil((packet) => {
+      onPacket(packet);
+      return false;
+    }, onBatchEnd);
   }
 
   /** Closes the connection whenever the peer is silent for this long. */
@@ -289,13 +303,6 @@ export class QuorumChannel implements ConnectionHandler {
     this.lastReceivedMs = this.clock.monotonicMs();
     if (mustPause) this.connection?.pause();
     else this.connection?.resume();
-  }
-
-  private startReading<T>(reader: Reader<T>): Promise<void> {
-    if (this.failure) return Promise.reject(this.failure);
-    const done = this.input.startReader(reader);
-    this.pauseOrResume();
-    return done;
   }
 
   data(chunk: Buffer): void {

@@ -8,12 +8,8 @@ import { ArchiveError, BinaryInputArchive } from '#04-serialization/binary-archi
 /** Consumes a sequence of values from the incoming bytes. */
 export interface Reader<T = unknown> {
   read(archive: BinaryInputArchive): T;
-  /** Sees each value before `onValue` does. */
-  readonly tap: { onPacket(value: T): void } | null;
   /** @returns true after the last value that it wants */
-  onValue(value: T): unknown;
-  /** Whether it wants every value, whatever `onValue` returns. */
-  readonly isEndless: boolean;
+  onValue(value: T): boolean;
   /** Called when everything that has arrived so far has been consumed. */
   readonly onBatchEnd: (() => void) | undefined;
 }
@@ -108,8 +104,7 @@ export class RecordParser {
         const value = this.tryRead(reader);
         if (value === NEEDS_MORE_DATA) break;
         position = this.archive.position;
-        reader.tap?.onPacket(value);
-        if (reader.onValue(value) && !reader.isEndless) this.endReader(null);
+        if (reader.onValue(value)) this.endReader(null);
       }
       this.reader?.onBatchEnd?.();
     } catch (error) {
