@@ -115,10 +115,7 @@ export class ReconfigCoordinator {
     return encoded;
   }
 
-  /**
-   * Call this after a commit has been broadcast. If another server is designated, this one leads until its followers
-   * have left.
-   */
+  /** Call this after a commit has been broadcast. If another server is designated, this one waits for its followers to leave. */
   onCommit(zxid: Zxid): void {
     const { id, membership, world, designateLeader } = this.member;
     const { proposed } = membership;
@@ -127,7 +124,9 @@ export class ReconfigCoordinator {
     const leaderId = this.designatedLeader(proposed);
     membership.activate(proposed);
     world.log.info(`activated a new configuration, with server ${leaderId} as leader:\n${proposed.toText()}`);
-    if (leaderId !== id) designateLeader(leaderId);
+    if (leaderId === id) return;
+    if (this.gate) this.gate.isClosed = true;
+    designateLeader(leaderId);
   }
 
   /** Only a follower that has logged the reconfiguration can succeed this server. */

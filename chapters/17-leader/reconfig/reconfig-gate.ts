@@ -25,6 +25,8 @@ interface Task {
 export class ReconfigGate implements RequestProcessor {
   /** The result of the last test. */
   diskError: DiskError | null = null;
+  /** Set once the leader has named a successor, which would reject it as being ahead if it proposed anything more. */
+  isClosed = false;
   private readonly member: EnsembleMember;
   private readonly next: RequestProcessor;
   private readonly onFailure: (error: unknown) => void;
@@ -40,7 +42,7 @@ export class ReconfigGate implements RequestProcessor {
   }
 
   get isHolding(): boolean {
-    return this.held.length > 0;
+    return this.isClosed || this.held.length > 0;
   }
 
   process(request: Request): void {
@@ -82,6 +84,7 @@ export class ReconfigGate implements RequestProcessor {
   }
 
   private release(): void {
+    if (this.isClosed) return;
     try {
       // A task stays in the queue while it runs, so that the requests that it leads to keep their order.
       for (let task = this.held.peek(); task && !(task.isReconfig && this.mustWait); task = this.held.peek()) {
