@@ -117,6 +117,8 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
 
   saveProposed(configuration: QuorumVerifier): void {
     this.enqueueSave(configuration, async () => {
+      // A proposal that is on disk must be overwritten, or a restart would bring it back.
+      if (this.proposed === null && this.precedesMembership(configuration)) return;
       this.proposed = configuration;
       const isSaved = await this.tryNextToZooCfg(async () => {
         // Startup reads `.next` only together with a dynamic file, and only if `dataDir` has nothing more recent.
@@ -130,6 +132,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
 
   saveCommitted(configuration: QuorumVerifier): void {
     this.enqueueSave(configuration, async () => {
+      if (this.precedesMembership(configuration)) return;
       this.committed = configuration;
       if (this.proposed !== null && this.proposed.version <= configuration.version) this.proposed = null;
       this.isMember = true;
@@ -152,11 +155,13 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
     });
   }
 
+  /** A new server receives the configuration before it is added. It could not restart from one that omits it. */
+  private precedesMembership({ allMembers }: QuorumVerifier): boolean {
+    return !this.isMember && !allMembers.has(this.owner.id);
+  }
+
   private enqueueSave(configuration: QuorumVerifier, write: () => Promise<void>): void {
     void this.enqueue(async () => {
-      // A new server receives the configuration before it is added. It could not restart from a configuration that
-      // omits it.
-      if (!this.isMember && !configuration.allMembers.has(this.owner.id)) return;
       const previous = this.proposed ?? this.committed;
       try {
         await write();

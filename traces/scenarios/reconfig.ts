@@ -334,9 +334,8 @@ export default {
         file: OUR_COORDINATOR,
         at: 'ReconfigCoordinator.withActivation',
         before: 'PacketType.commitAndActivate',
-        show: { zxid: 'packet.zxid', 'next leader': 'this.designatedLeader(proposed)' },
-        marks: [{ at: 'PacketType.commitAndActivate', lines: 2 }, { at: 'membership.activate(proposed)' }],
-        folds: [{ at: 'packet.type === PacketType.inform', lines: 7 }],
+        show: { zxid: 'packet.zxid', 'next leader': 'designatedLeaderId' },
+        marks: [{ at: 'PacketType.commitAndActivate' }, { at: 'membership.activate(proposed)' }],
       },
       difference:
         'Between equally up-to-date followers, Apache takes the first in a hash set, and Zoowalk the highest ID.',

@@ -37,10 +37,13 @@ export class Joiners {
    * If no voter has the proposal, it was not committed. A candidate that only wins the tie counts once the election has
    * stalled, because the servers without the proposal might have been a quorum by themselves.
    */
-  mustLearnOf(sender: ServerId, { vote, config }: Notification, candidacy: Candidate, timeoutMs: number): boolean {
+  mustLearnOf(sender: ServerId, notification: Notification, candidacy: Candidate, timeoutMs: number): boolean {
+    const { vote, config, proposedConfig = '' } = notification;
     const { verifiers } = this.electorate;
     const [committed] = verifiers;
     if (!committed.votingMembers.has(sender) || configVersionOf(config ?? '') !== committed.version) return false;
+    // A later epoch has begun without the proposal, so it was discarded.
+    if (candidacy.zxid >> 32n > configVersionOf(proposedConfig) >> 32n) return false;
     if (!this.electorate.isVoter(this.self.id)) return true;
     const lead = vote.peerEpoch - candidacy.peerEpoch || vote.zxid - candidacy.zxid;
     const isNeeded = lead > 0n || (lead === 0n && timeoutMs >= this.withdrawalTimeoutMs);

@@ -58,10 +58,9 @@ export class ReconfigCoordinator {
   prepare(request: ReconfigRequest, zxid: Zxid, diskError: DiskError | null = null): NextConfiguration {
     const { id, membership, quorumSettings, quorumOptions, world } = this.member;
     const rules = { ...quorumOptions, standaloneEnabled: quorumSettings.standaloneEnabled };
+    const followerIds = this.learners.synced.filter(({ isFollower }) => isFollower).map((follower) => follower.id);
     // A follower that has been demoted to observer stops acknowledging as soon as it learns of that.
-    const participantIds = [id, ...this.followers.map((follower) => follower.id)].filter(
-      (participantId) => membership.roleOf(participantId) === 'participant',
-    );
+    const participantIds = [id, ...followerIds].filter((each) => membership.roleOf(each) === 'participant');
     try {
       const configuration = membership.validateReconfig(request.curConfigId, new Set(participantIds), (current) =>
         resolveReconfigRequest(request, current, zxid, rules),
@@ -98,20 +97,11 @@ export class ReconfigCoordinator {
     const { proposed } = this.member.membership;
     if (proposed === null) return encoded;
     const packet = decodePacket(peekRecord(encoded), 'leader');
-    if (packet.type === PacketType.commit && packet.zxid === proposed.version) {
-      return encodePacket({
-        ...packet,
-        type: PacketType.commitAndActivate,
-        designatedLeaderId: this.designatedLeader(proposed),
-      });
-    }
-    if (packet.type === PacketType.inform && packet.txn.zxid === proposed.version) {
-      return encodePacket({
-        ...packet,
-        type: PacketType.informAndActivate,
-        designatedLeaderId: this.designatedLeader(proposed),
-      });
-    }
+    const designatedLeaderId = this.designatedLeader(proposed);
+    if (packet.type === PacketType.commit && packet.zxid === proposed.version)
+      return encodePacket({ ...packet, type: PacketType.commitAndActivate, designatedLeaderId });
+    if (packet.type === PacketType.inform && packet.txn.zxid === proposed.version)
+      return encodePacket({ ...packet, type: PacketType.informAndActivate, designatedLeaderId });
     return encoded;
   }
 
@@ -134,9 +124,5 @@ export class ReconfigCoordinator {
     const { id, membership } = this.member;
     const successors = [...this.ackedZxids].filter(([follower, acked]) => follower !== id && acked >= version);
     return membership.designatedLeader(id, new Map(successors));
-  }
-
-  private get followers(): Learners['synced'] {
-    return this.learners.synced.filter(({ isFollower }) => isFollower);
   }
 }

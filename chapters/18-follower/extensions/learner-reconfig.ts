@@ -7,8 +7,7 @@
  *     COMMITANDACTIVATE           activates it, and names the next leader
  *     INFORMANDACTIVATE           both steps at once, for an observer
  *
- * The reconfigs before NEWLEADER are only history. A configuration is always persisted before the transactions that come
- * with it, so a crash can leave it ahead of the log, but never behind.
+ * The reconfigs before NEWLEADER are only history, and its configuration is persisted before that history is.
  *
  * @apache server.quorum.Learner#syncWithLeader, server.quorum.Follower#processPacket, server.quorum.QuorumPeer#processReconfig
  */
@@ -28,7 +27,6 @@ import {
   type CommitAndActivatePacket,
   type CommitPacket,
   epochZxid,
-  type HandshakePacket,
   type InformAndActivatePacket,
   type InformPacket,
   type LeaderPacket,
@@ -48,6 +46,8 @@ export class LearnerReconfig {
   private readonly role: PeerRole;
   /** The epoch of NEWLEADER; null until that has brought a configuration. */
   private epoch: bigint | null = null;
+  /** The versions of the reconfigs before NEWLEADER. */
+  private readonly replayedVersions: Zxid[] = [];
   /** The committed configuration at the last `checkConfiguration`. */
   private knownConfiguration: QuorumVerifier;
 
@@ -60,28 +60,13 @@ export class LearnerReconfig {
 
   /** Call this with every packet of the synchronization phase, before the packet is processed. @throws {ChannelError} */
   onSyncPacket(packet: LeaderPacket): void {
-    if (this.epoch === null && packet.type !== PacketType.newLeader) return;
-    switch (packet.type) {
-      case PacketType.proposal:
-        this.onProposal(packet);
-        return;
-      case PacketType.commit:
-      case PacketType.commitAndActivate:
-        this.onCommit(packet);
-        return;
-      case PacketType.inform:
-      case PacketType.informAndActivate:
-        this.onInform(packet);
-        return;
-      case PacketType.newLeader:
-        this.onNewLeader(packet);
-        return;
-      case PacketType.upToDate:
-        this.onUpToDate();
-        return;
-      default:
-        packet satisfies HandshakePacket | { type: (typeof PacketType)['ping' | 'revalidate' | 'sync'] };
-    }
+    if (packet.type === PacketType.newLeader) this.onNewLeader(packet);
+    else if (this.epoch === null) {
+      if ('txn' in packet && isReconfigTxn(packet.txn.bytes)) this.replayedVersions.push(packet.txn.zxid);
+    } else if (packet.type === PacketType.proposal) this.onProposal(packet);
+    else if (packet.type === PacketType.commitAndActivate) this.onCommit(packet);
+    else if (packet.type === PacketType.informAndActivate) this.onInform(packet);
+    else if (packet.type === PacketType.upToDate) this.onUpToDate();
   }
 
   /** @throws {ChannelError} if the configuration cannot be parsed */
@@ -127,16 +112,24 @@ export class LearnerReconfig {
   private onNewLeader({ configuration: text, epoch }: NewLeaderPacket): void {
     const { membership, quorumSettings } = this.member;
     if (text === null || !quorumSettings.reconfigEnabled) return;
-    membership.propose(this.parseConfiguration(text));
+    const latest = this.parseConfiguration(text);
     this.epoch = epoch;
+    // Apache's leader lets a learner skip a configuration (see `configurationFor`), but a DIFF gives that away.
+    const isSkipping = this.replayedVersions.some((each) => membership.version < each && each < latest.version);
+    if (isSkipping && this.isFromThisLeader(latest)) throw new ChannelError('is two configurations ahead');
+    membership.propose(latest);
   }
 
+  /** A reconfig that this leader proposed itself may never commit. */
   private onUpToDate(): void {
-    const { membership, database } = this.member;
-    // A configuration's version is the zxid of its reconfig. One that this leader proposed itself may never commit.
-    const version = membership.latest.version as Zxid;
-    const isFromThisLeader = epochOf(version) === this.epoch && version > epochZxid(this.epoch);
-    if (!isFromThisLeader || version <= database.tree.lastProcessedZxid) this.activate(membership.latest, null);
+    const { latest } = this.member.membership;
+    const isApplied = latest.version <= this.member.database.tree.lastProcessedZxid;
+    if (isApplied || !this.isFromThisLeader(latest)) this.activate(latest, null);
+  }
+
+  /** A configuration's version is the zxid of its reconfig. */
+  private isFromThisLeader({ version }: QuorumVerifier): boolean {
+    return epochOf(version as Zxid) === this.epoch && version > epochZxid(this.epoch);
   }
 
   private activate(configuration: QuorumVerifier, designatedLeaderId: ServerId | null): void {
