@@ -228,6 +228,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       if (!isOpen) cnxn.sendSessionExpired();
       else if (session.isClosing) cnxn.close();
       else {
+        this.throttler.onSessionMoved(session, cnxn);
         this.cnxns.addSession(session, cnxn);
         cnxn.finishSessionInit(session);
       }

@@ -29,6 +29,7 @@ export class LearnerZooKeeperServer {
   private readonly upstream: Upstream;
   private readonly zkServer: ZooKeeperServer;
   private readonly acks: AckDelay;
+  private readonly onSessionMoved: (id: SessionId) => void;
   private lastMeasuredZxid: Zxid | null = null;
 
   constructor(member: EnsembleMember, behavior: LearnerBehavior, upstream: Upstream) {
@@ -61,8 +62,8 @@ export class LearnerZooKeeperServer {
       onLogged: (txn) => (behavior.mode === 'follower' ? this.acks : this.role).onLogged(txn),
       onFailure,
     });
-    const onSessionMoved = (id: SessionId): void => this.zkServer.moveSession(chain.findSession(id), null);
-    this.role = behavior.createRole({ member, upstream, chain, log: this.log, onSessionMoved });
+    this.onSessionMoved = (id) => this.zkServer.moveSession(chain.findSession(id), null);
+    this.role = behavior.createRole({ member, upstream, chain, log: this.log, onSessionMoved: this.onSessionMoved });
   }
 
   start(): void {
@@ -72,7 +73,7 @@ export class LearnerZooKeeperServer {
   /** Called after the role has processed the packet. @throws {ChannelError} if a new configuration ends the role */
   afterPacket(record: QuorumPacket): void {
     const { movedSession } = decodeMovedSession(record.type === PacketType.ping ? record.data : null);
-    if (movedSession !== undefined) this.zkServer.closeSessionConnection(movedSession);
+    if (movedSession !== undefined) this.onSessionMoved(movedSession);
     this.recordMetrics(record);
     if (!ACTIVATION_TYPES.includes(record.type)) return;
     // The reconfig's client gets its reply. All followers then leave at this packet, so none is ahead of the successor.

@@ -13,7 +13,7 @@
 import { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
 import type { Listener, Timer } from '#00-introduction/world.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
+import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { isReconfigTxn } from '#06-network-protocol/transactions/txn.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
@@ -52,7 +52,9 @@ import {
   type SyncPacket,
 } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
+import { deferred } from '#runtime/deferred.js';
 import { Fifo } from '#runtime/fifo.js';
+import { threshold } from '#runtime/threshold.js';
 
 export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
   readonly member: EnsembleMember;
@@ -61,8 +63,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
   private readonly observers: LearnerRegistry;
   private readonly listeners: Promise<readonly Listener[]>;
   /** Zoowalk only: stops a session's late write after it has moved between this server and its observers. */
-  private readonly routes: SessionRoutes;
-  private isThrottling = false;
+  private readonly routes = new SessionRoutes(this);
   private timer: Timer | null = null;
   /** Who is waiting for each outstanding reply from the leader, oldest first. Null stands for this server. */
   private readonly pendingReplies = {
@@ -76,10 +77,9 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
     const { member, upstream } = context;
     this.context = context;
     this.member = member;
-    this.routes = new SessionRoutes(context.onSessionMoved);
     this.observers = new LearnerRegistry(this, {
       acceptsFollowers: false,
-      onDisconnect: () => {},
+      onDisconnect: ({ id }) => this.routes.echoedZxids.delete(id),
       onFailure: (error) => upstream.channel.fail(error),
     });
     member.metrics.listObservers = () => this.observers.observerStats;
@@ -96,6 +96,8 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
   async stop(): Promise<void> {
     this.timer?.cancel();
     this.member.metrics.listObservers = null;
+    // The last packet may be the INFORMANDACTIVATE that says where to find the voters now.
+    for (const { channel } of this.observers.all) channel.flush();
     this.observers.close('was disconnected because this server stopped following');
     for (const listener of await this.listeners) await listener.close();
   }
@@ -131,23 +133,14 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
   private async waitForZxid(targetZxid: Zxid): Promise<void> {
     const { world, serverConfig, database } = this.member;
     const { epoch } = this.context.upstream;
-    if (
-      epochOf(targetZxid) !== epoch ||
-      targetZxid === epochZxid(epoch) ||
-      targetZxid <= database.tree.lastProcessedZxid
-    )
-      return;
-    await new Promise<void>((resolve) => {
-      const waiter = {
-        targetZxid,
-        wake: (): void => {
-          this.zxidWaiters.delete(waiter);
-          resolve();
-        },
-      };
-      this.zxidWaiters.add(waiter);
-      world.clock.schedule(serverConfig.tickTimeMs, waiter.wake);
-    });
+    const isTxnOfThisEpoch = epochOf(targetZxid) === epoch && targetZxid > epochZxid(epoch);
+    if (!isTxnOfThisEpoch || targetZxid <= database.tree.lastProcessedZxid) return;
+    const { promise, resolve } = deferred();
+    const waiter = { targetZxid, wake: resolve };
+    this.zxidWaiters.add(waiter);
+    world.clock.schedule(serverConfig.tickTimeMs, resolve);
+    await promise;
+    this.zxidWaiters.delete(waiter);
   }
 
   startForwarding(learner: LearnerProgress): void {
@@ -181,11 +174,11 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
     switch (packet.type) {
       case PacketType.request:
       case PacketType.revalidate:
-        this.routes.check(packet, observer.id);
         this.trackPendingReply(packet, observer);
-        upstream.channel.send(encodePacket(packet));
+        upstream.channel.send(encodePacket(this.routes.check(packet, observer.id)));
         return;
       case PacketType.ping:
+        this.routes.echoedZxids.set(observer.id, packet.zxid);
         // The leader learns of these sessions from this server's next PING reply.
         for (const { id, timeoutMs } of decodeSessions(packet.sessions)) {
           chain.touch({ id, timeoutMs, isClosing: false, owner: this.member.id });
@@ -207,9 +200,7 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
   /** Passes the leader's back-pressure on to the observers. They send no ACKs, so no commit waits for them. */
   private throttleObservers(): void {
     const { channel } = this.context.upstream;
-    const isBacklogged = channel.unsentBytes > FORWARDED_BUDGET_BYTES;
-    if (!isBacklogged && !this.isThrottling) return;
-    this.isThrottling = isBacklogged;
+    const isBacklogged = channel.unsentBytes > threshold(FORWARDED_BUDGET_BYTES);
     for (const observer of this.observers.synced) observer.channel.setThrottled(isBacklogged);
   }
 
@@ -229,8 +220,15 @@ export class ObserverMaster implements ObserverRelay, LearnerMaster, Broadcast {
     return Boolean(requester);
   }
 
-  onPing({ zxid, movedSession }: PingPacket): void {
-    if (movedSession !== undefined) this.observers.notifyMove(zxid, movedSession, () => true);
+  onPing({ movedSession }: PingPacket): void {
+    if (movedSession !== undefined) this.disconnectClient(movedSession, null);
+  }
+
+  disconnectClient(id: SessionId, except?: ServerId | null): Zxid {
+    const { lastProcessedZxid } = this.member.database.tree;
+    if (except !== null) this.context.onSessionMoved(id);
+    this.observers.notifyMove(lastProcessedZxid, id, (observer) => observer.id !== except);
+    return lastProcessedZxid;
   }
 
   /** Writes need no tracking: a transaction names its session and xid. */

@@ -2,53 +2,60 @@
  * Zoowalk only. The leader rejects a write that does not come from its session's owner, but it sees an observer master
  * and all its observers as one owner. So the master remembers through which of them each session was last resumed.
  *
- * Only the leader can fail a write. The master therefore disconnects an observer that forwards a late one.
+ * It then has the session's other connections closed, and makes the writes fail that were already on their way. Apache's
+ * observers keep those connections open. Their later writes pass, as they do with Apache's master.
  */
-import type { Buffer } from 'node:buffer';
-import { hex, type SessionId } from '#06-network-protocol/ids.js';
+import { Buffer } from 'node:buffer';
+import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { decodeTransaction, hasTxnType } from '#06-network-protocol/transactions/txn.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { decodeRevalidateResult } from '#29-zab/channel/packet-codec.js';
-import { ChannelError } from '#29-zab/channel/quorum-channel.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 /** The leader accepts these through any server. */
-const HARMLESS_OPCODES: readonly number[] = [OpCode.sync, OpCode.closeSession];
+const HARMLESS_OPCODES: readonly number[] = [OpCode.sync, OpCode.createSession, OpCode.closeSession];
+/** An observer waits for a transaction, which only the leader can make. Every leader rejects a delete of the empty path. */
+const FAILING_WRITE = { opcode: OpCode.delete, body: Buffer.alloc(8) };
+
+/** An observer's ID, or null for this server. */
+type Route = ServerId | null;
+
+interface Master {
+  /** @returns the zxid in the PING that tells the observers */
+  disconnectClient(id: SessionId, except?: Route): Zxid;
+}
 
 export class SessionRoutes {
-  private readonly disconnectClient: (id: SessionId) => void;
-  /** The observer's ID, or null for this server. Only open sessions have an entry. */
-  private readonly routes = new Map<SessionId, ServerId | null>();
+  private readonly master: Master;
+  /** Only open sessions have an entry. */
+  private readonly moves = new Map<SessionId, { readonly route: Route; readonly pingZxid: Zxid }>();
+  /** The zxid in each connected observer's last PING reply. */
+  readonly echoedZxids = new Map<ServerId, Zxid>();
 
-  /** @param disconnectClient closes a session's connection to this server, so that no late write comes from there */
-  constructor(disconnectClient: (id: SessionId) => void) {
-    this.disconnectClient = disconnectClient;
+  constructor(master: Master) {
+    this.master = master;
   }
 
-  /**
-   * Call this before a packet is forwarded to the leader.
-   * @param route the observer that sent it; null if it is for a client of this server
-   * @throws {ChannelError} if an observer has sent a write of a session that has moved
-   */
-  check(packet: LearnerPacket, route: ServerId | null): void {
-    if (packet.type === PacketType.revalidate) {
-      this.routes.set(packet.sessionId, route);
-      if (route !== null) this.disconnectClient(packet.sessionId);
-    }
-    if (packet.type !== PacketType.request || route === null || HARMLESS_OPCODES.includes(packet.opcode)) return;
-    const current = this.routes.get(packet.sessionId);
-    if (current !== undefined && current !== route)
-      throw new ChannelError(`forwarded a late write of session 0x${hex(packet.sessionId)}, which has moved`);
+  /** @returns what to forward to the leader: the same packet, unless it is an observer's late write */
+  check(packet: LearnerPacket, route: Route): LearnerPacket {
+    if (packet.type === PacketType.revalidate)
+      this.moves.set(packet.sessionId, { route, pingZxid: this.master.disconnectClient(packet.sessionId, route) });
+    if (packet.type !== PacketType.request || route === null || HARMLESS_OPCODES.includes(packet.opcode)) return packet;
+    const move = this.moves.get(packet.sessionId);
+    if (!move || move.route === route || (this.echoedZxids.get(route) ?? NO_ZXID) > move.pingZxid) return packet;
+    // The new connection may use the same xid, and must not take this failure for its own result.
+    this.master.disconnectClient(packet.sessionId);
+    return { ...packet, ...FAILING_WRITE };
   }
 
   onRevalidateReply(result: Buffer): void {
     const { sessionId, isOpen } = decodeRevalidateResult(result);
-    if (!isOpen) this.routes.delete(sessionId);
+    if (!isOpen) this.moves.delete(sessionId);
   }
 
   onCommit({ bytes }: LoggedTxn): void {
-    if (hasTxnType(bytes, OpCode.closeSession)) this.routes.delete(decodeTransaction(bytes).header.clientId);
+    if (hasTxnType(bytes, OpCode.closeSession)) this.moves.delete(decodeTransaction(bytes).header.clientId);
   }
 }

@@ -55,6 +55,33 @@ describe('a packet', () => {
     expect(await read(4)).toEqual([1, 2, 3, 4]);
   });
 
+  test('that is larger than what the receiver buffers without a reader arrives once it reads', async () => {
+    learner.setMaxPacketBytes(8 * MEGABYTE);
+    leader.send(proposal(1, 5 * MEGABYTE));
+    await simulation.runFor(5000);
+    expect(leader.unsentBytes).toBeGreaterThan(0);
+    expect(await read(1)).toEqual([1]);
+  });
+
+  test('of a stream may exceed the limit on the backlog', async () => {
+    learner.setMaxPacketBytes(MEGABYTE);
+    leader.setMaxBacklogBytes(() => 1000);
+    await simulation.settle(leader.sendStream((send) => send(proposal(1, 200_000))));
+    expect(await read(1)).toEqual([1]);
+  });
+
+  test('that was peeked at goes to the next readers too, but only once to the tap', async () => {
+    const tapped: bigint[] = [];
+    learner.tap = { onPacket: (packet) => tapped.push(packet.zxid), onBytes() {} };
+    for (const number of [1, 2, 3]) leader.send(proposal(number));
+    await simulation.settle(learner.peekPacketsUntil((packet) => packet.zxid === 2n));
+    expect((await learner.readPacket()).zxid).toBe(1n);
+    expect([await read(2), tapped]).toEqual([
+      [2, 3],
+      [1n, 2n, 3n],
+    ]);
+  });
+
   test('waits at the sender while the receiver is not reading', async () => {
     const count = 80;
     learner.setMaxPacketBytes(MEGABYTE);

@@ -17,6 +17,7 @@ import { ReadTimeout } from '#29-zab/channel/read-timeout.js';
 import { RecordParser } from '#29-zab/channel/record-parser.js';
 import { Fifo } from '#runtime/fifo.js';
 import { formatAddress } from '#runtime/network-error.js';
+import { threshold } from '#runtime/threshold.js';
 
 /** The connection has ended or must end. The message completes a sentence about the peer: "closed the connection". */
 export class ChannelError extends Error {
@@ -123,7 +124,7 @@ export class QuorumChannel implements ConnectionHandler {
       return;
     }
     this.output.push(packet);
-    if (this.output.sizeBytes > CHUNK_BYTES) this.flush();
+    if (this.output.sizeBytes > threshold(CHUNK_BYTES)) this.flush();
     else this.flushAtEndOfTurn();
   }
 
@@ -184,7 +185,7 @@ export class QuorumChannel implements ConnectionHandler {
     });
   }
 
-  private flush(): void {
+  flush(): void {
     const { connection, output } = this;
     const queuedBytes = output.sizeBytes;
     if (connection === null || this.failure || queuedBytes === 0) return;
@@ -203,7 +204,8 @@ export class QuorumChannel implements ConnectionHandler {
   }
 
   private enforceBacklogLimit(): void {
-    const unsentBytes = this.unsentBytes + (this.queuedBehindStream?.sizeBytes ?? 0);
+    // A stream waits for the socket by itself, and one of its znodes may exceed the limit.
+    const unsentBytes = this.queuedBehindStream?.sizeBytes ?? this.unsentBytes;
     if (this.backlogLimit.isExceededBy(unsentBytes))
       this.close(`is reading too slowly: ${unsentBytes} bytes are waiting to be sent to it`);
   }
@@ -228,11 +230,14 @@ export class QuorumChannel implements ConnectionHandler {
     for (let packet = this.peekedPackets.shift(); packet; packet = this.peekedPackets.shift()) {
       if (onPacket(packet)) return;
     }
-    const onValue = (packet: QuorumPacket): boolean => {
-      this.tap?.onPacket(packet);
-      return onPacket(packet);
-    };
-    return this.readUntil(QuorumPacket.read, onValue, onBatchEnd);
+    return this.readUntil(
+      QuorumPacket.read,
+      (packet) => {
+        this.tap?.onPacket(packet);
+        return onPacket(packet);
+      },
+      onBatchEnd,
+    );
   }
 
   /** Reads ahead, and keeps the packets for the next readers. @throws {ChannelError} (as a rejection) */
@@ -297,7 +302,7 @@ export class QuorumChannel implements ConnectionHandler {
   /** A paused socket reports neither silence nor a reset, so a reader must get the rest of its record, however long. */
   private pauseOrResume(): void {
     const { hasReader, unreadBytes } = this.input;
-    const mustPause = this.isThrottled || (!hasReader && unreadBytes >= MAX_UNREAD_BYTES);
+    const mustPause = this.isThrottled || (!hasReader && unreadBytes >= threshold(MAX_UNREAD_BYTES));
     if (mustPause === this.isPaused || this.failure) return;
     this.isPaused = mustPause;
     this.lastReceivedMs = this.clock.monotonicMs();

@@ -160,14 +160,15 @@ test.each([1, 3])('a late closeSession on server %i also disconnects the client 
 
 describe('when a session moves from an observer to its master', () => {
   /** Server 1 stays down, so that server 2 is the master of observer 4. */
-  const startWithObserver = (): Promise<SimulatedEnsemble> =>
-    start({ observers: 1, peer: { observerMasterPort: 2191 } }, [2, 3, 4]);
+  const startWithObserver = (server = {}): Promise<SimulatedEnsemble> =>
+    start({ server, observers: 1, peer: { observerMasterPort: 2191 } }, [2, 3, 4]);
 
   // A write is delayed between the observer and its master. The session moves to the master and writes again. The
   // leader cannot tell the two servers apart.
-  test('a late write through the observer does not overwrite a later one', async () => {
+  test('a late write through the observer neither overwrites a later one, nor harms other clients', async () => {
     const zoo = await startWithObserver();
     const { simulation } = zoo;
+    const bystander = await zoo.settle(zoo.connect('bystander', { to: 4 }));
     const first = await zoo.settle(zoo.connect('first', { to: 4 }));
     const releaseLateWrite = simulation.network.stallConnections('zoo4', 'zoo2');
     first.setData('/x', 'first').catch(() => {});
@@ -178,8 +179,53 @@ describe('when a session moves from an observer to its master', () => {
 
     const arrivals = countArrivals(zoo, 'zoo4', 'zoo2', 'first');
     releaseLateWrite();
-    await simulation.runFor(500);
+    expect(await zoo.settle(bystander.create('/other'))).toBe('/other');
     expect([arrivals(), await readX(zoo)]).toEqual([1, 'second']);
+  });
+
+  test('a write with the same xid does not get the failure of the late one', async () => {
+    const zoo = await startWithObserver();
+    const { simulation } = zoo;
+    const first = await zoo.settle(zoo.connect('first', { to: 4 }));
+    const releaseLateWrite = simulation.network.stallConnections('zoo4', 'zoo2');
+    first.setData('/x', 'first').catch(() => {});
+    await simulation.runFor(50);
+    simulation.machine('first').kill();
+    const second = await zoo.settle(resume(zoo, first, 'second', 2));
+    zoo.member(3).machine.stallDisk(100);
+    releaseLateWrite();
+    await simulation.runFor(20);
+    expect(await zoo.settle(second.setData('/x', 'second'))).toMatchObject({ version: 1 });
+  });
+
+  // The write waits behind one that the leader's disk holds up for several pings.
+  test("a late write in the observer's request throttler is discarded", async () => {
+    const zoo = await startWithObserver({ requestThrottleMaxRequests: 1, requestThrottleDropStale: false });
+    const { simulation } = zoo;
+    const others = await zoo.settle(Promise.all(['a', 'b'].map((name) => zoo.connect(name, { to: 4 }))));
+    const first = await zoo.settle(zoo.connect('first', { to: 4 }));
+    zoo.member(3).machine.stallDisk(200);
+    const blockers = others.map((other, i) => other.create(`/other${i}`));
+    await simulation.runFor(50);
+    first.setData('/x', 'first').catch(() => {});
+    await simulation.runFor(50);
+    simulation.machine('first').kill();
+    await zoo.settle(resume(zoo, first, 'second', 2));
+    zoo.member(3).machine.stallDisk(3000);
+    await zoo.settle(Promise.all(blockers));
+    await simulation.runFor(500);
+    expect(await readX(zoo)).toBe('');
+  });
+
+  test("an observer that keeps the old connection open, as Apache's does, can soon write on it again", async () => {
+    const zoo = await startWithObserver();
+    const first = await zoo.settle(zoo.connect('first', { to: 4 }));
+    Object.assign(zoo.member(4).server ?? {}, { moveSession() {} });
+    await zoo.settle(resume(zoo, first, 'second', 2));
+    zoo.simulation.machine('second').kill();
+    await expect(zoo.settle(first.create('/late'))).rejects.toThrow('BadArguments');
+    await zoo.simulation.runFor(1100);
+    expect(await zoo.settle(first.create('/late'))).toBe('/late');
   });
 
   // The observer's REVALIDATE is delayed, so the client moves on to the master. The late REVALIDATE arrives while the

@@ -1,5 +1,7 @@
 /** Reconfigurations that a crash interrupts or follows closely, and changes to a leader that is a quorum by itself. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import * as learnerConfiguration from '#17-leader/reconfig/learner-configuration.js';
+import { ReconfigGate } from '#17-leader/reconfig/reconfig-gate.js';
 import {
   SimulatedEnsemble,
   type SimulatedEnsembleOptions,
@@ -229,8 +231,8 @@ test.each([
 });
 
 // Only server 2 logs a reconfig. Server 3, which has no log, starts an epoch and sends 2 a snapshot. Server 2 withdraws
-// the proposal, and both lose power. Server 2 then leads, and must not have the reconfig in its log only.
-test('a proposal is not withdrawn before the snapshot has replaced the log that holds it', async () => {
+// the proposal, and both lose power. Server 2 then leads, with the reconfig in its log only.
+test('a withdrawn reconfig that survives in a log takes effect nowhere', async () => {
   const { zoo, operator } = await start({}, 2);
   const { simulation } = zoo;
   const { network } = simulation;
@@ -257,7 +259,104 @@ test('a proposal is not withdrawn before the snapshot has replaced the log that 
   await zoo.settle(three.start());
 
   await untilServing(zoo, [1, 2, 3]);
-  expect(new Set(zoo.members.map(({ peer }) => peer?.membership.committed.version)).size).toBe(1);
+  for (const { peer } of zoo.members) {
+    expect(peer?.membership.latest.version).toBe(0x1_0000_0000n);
+    expect(String(peer?.database.tree.get('/zookeeper/config')?.data)).not.toContain('server.4');
+  }
+});
+
+// Server 1 has found its leader, but is paused while servers 4 and 5 are added and their removal is proposed. With the
+// first and the third configuration, it could form a quorum that has no server in common with {3, 4, 5}.
+test.each(['SNAP', 'DIFF', "DIFF by a leader that checks nothing, like Apache's,"])(
+  'a learner that is sent a %s skips no configuration',
+  async (mode) => {
+    const { zoo, operator } = await start({ newServers: 2 });
+    const { simulation } = zoo;
+    const [learner, ...others] = zoo.members as [SimulatedMember, ...SimulatedMember[]];
+    learner.crash();
+    if (mode === 'SNAP') learner.machine.disk.replace();
+    await zoo.settle(learner.start());
+    await simulation.runUntil(() => learner.state === 'following');
+    learner.machine.freeze(1500);
+    using check = vi.spyOn(learnerConfiguration, 'configurationFor');
+    if (mode.includes('Apache')) check.mockImplementation((_, { latest }) => latest.toText());
+    const { stat } = await zoo.settle(operator.reconfigure({ joining: [line(4), line(5)] }));
+    for (const { machine } of others) machine.stallDisk(5000);
+    operator.reconfigure({ leaving: ['4', '5'] }).catch(() => {});
+
+    await simulation.runUntil(() => (learner.peer?.membership.proposed?.version ?? 0n) > stat.mzxid);
+    expect(learner.peer?.membership.committed.version).toBe(stat.mzxid);
+  },
+);
+
+// Only leader 3 logs a reconfig that adds server 4. The others go on without it, and are electing again when 3 returns.
+test('a server without a vote does not pick up a discarded reconfig in an election', async () => {
+  const { zoo, operator } = await start({ newServers: 1 });
+  const { simulation } = zoo;
+  for (const other of ['zoo1', 'zoo2', 'zoo4']) simulation.network.partition('zoo3', other);
+  operator.reconfigure({ joining: [line(4)] }).catch(() => {});
+  await simulation.runFor(1000);
+  zoo.member(3).crash();
+  await simulation.runFor(15_000);
+  const writer = await zoo.settle(zoo.connect('writer', { to: 4 }));
+  simulation.network.partition('zoo2', 'zoo1');
+  writer.create('/only-on-4').catch(() => {});
+  await simulation.runFor(100);
+  zoo.member(2).crash();
+  await simulation.runFor(15_000);
+  zoo.member(1).machine.freeze(2000);
+  simulation.network.heal('zoo3');
+  await zoo.settle(zoo.member(3).start());
+
+  await untilServing(zoo, [1, 3, 4]);
+  expect([...(zoo.leader?.peer?.membership.votingMembers.keys() ?? [])]).toEqual([1n, 2n, 3n]);
+});
+
+test('a new server does not find a discarded reconfig again when it restarts', async () => {
+  const { zoo, operator } = await start({ newServers: 1 });
+  const { simulation } = zoo;
+  const joiner = zoo.member(4);
+  for (const other of ['zoo1', 'zoo2']) simulation.network.partition('zoo3', other);
+  operator.reconfigure({ joining: [line(4)] }).catch(() => {});
+  await simulation.runFor(1000);
+  expect(hasProposal(joiner)).toBe(true);
+  zoo.member(3).crash();
+  await simulation.runUntil(() => isServing(joiner) && !hasProposal(joiner));
+  joiner.crash();
+  await zoo.settle(joiner.start());
+  expect(joiner.peer?.membership.latest.version).toBe(0x1_0000_0000n);
+  await untilServing(zoo, [4]);
+});
+
+test("a follower's observer learns of a reconfig that moves the leader and every election port", async () => {
+  const { zoo, operator } = await start({
+    observers: 1,
+    peer: { reconfigEnabled: true, observerMasterPort: 2191 },
+    network: { deferWriteProbability: 0 },
+  });
+  const joining = [1, 2, 3].map((id) => `server.${id}=zoo${id}:2999:3999;2181`);
+  const { stat } = await zoo.settle(operator.reconfigure({ joining }));
+  await zoo.simulation.runFor(5000);
+  expect(zoo.member(4).peer?.membership.version).toBe(stat.mzxid);
+  expect(zoo.members.every(isServing)).toBe(true);
+});
+
+// Server 1 reads the COMMITANDACTIVATE together with a later proposal, which the successor, server 2, never reads.
+test("followers leave a removed leader at the same zxid, even if it keeps proposing as Apache's does", async () => {
+  const { zoo, operator } = await start({});
+  const { simulation } = zoo;
+  const [follower, successor, leader] = [zoo.member(1), zoo.member(2), zoo.member(3)];
+  operator.reconfigure({ leaving: ['3'] }).catch(() => {});
+  await simulation.runUntil(() => leader.peer?.membership.weightOf(leader.id) === 0);
+  const reconfigZxid = leader.database?.lastAppendedZxid ?? expect.unreachable();
+  using _ = vi.spyOn(ReconfigGate.prototype, 'isHolding', 'get').mockReturnValue(false);
+  follower.machine.freeze(50);
+  await simulation.runUntil(() => successor.server === null);
+  operator.create('/later').catch(() => {});
+
+  await simulation.runUntil(() => follower.server === null);
+  const logs = zoo.members.map(({ database }) => database?.lastAppendedZxid);
+  expect(logs).toEqual([reconfigZxid, reconfigZxid, reconfigZxid + 1n]);
 });
 
 // The process dies between the rename of `.next` and the fsync of its directory, and the next one finds the file.
