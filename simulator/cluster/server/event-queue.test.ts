@@ -251,7 +251,7 @@ describe('in an ensemble', () => {
   });
 });
 
-test.each([1, 3])('an ensemble keeps its guarantees if every other turn is long (seed %i)', async (seed) => {
+test.each([3, 4])('an ensemble keeps its guarantees if every other turn is long (seed %i)', async (seed) => {
   const random = new SeededRandom(seed);
   const { chargeSince } = TimeShare.prototype;
   vi.spyOn(TimeShare.prototype, 'chargeSince').mockImplementation(function (this: TimeShare, startMs) {

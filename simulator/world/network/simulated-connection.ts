@@ -82,6 +82,7 @@ export class SimulatedConnection implements Connection, ConnectionEnd, PipeReade
     if (this.ended || this.state === 'closed' || bytes.length === 0) return true;
     const { random, conditions } = this.network;
     const isDeferred = random.withProbability(conditions.deferWriteProbability);
+    if (this.incoming.hasUnreadReset) this.incarnation.schedule(0, 'write failed', () => this.fail('ECONNRESET'));
     if (
       !isDeferred &&
       this.state === 'open' &&

@@ -422,6 +422,18 @@ describe('buffer ownership and flow control', () => {
     expect(Buffer.concat(serverHandler.chunks).equals(bytes)).toBe(true);
   });
 
+  test.each(['socket', 'process'])('a paused %s gets its backlog in one chunk', async (paused) => {
+    reset(1, { coalesceProbability: 0 });
+    const { client, server, serverHandler } = await pair();
+    if (paused === 'socket') server.pause();
+    else simulation.machine('server').freeze(50);
+    for (const text of ['a', 'b', 'c']) client.write(Buffer.from(text));
+    await simulation.runFor(50);
+    server.resume();
+    await simulation.runFor(10);
+    expect(serverHandler.chunks.map(String)).toEqual(['abc']);
+  });
+
   test('a reader may pause and resume inside `data`', async () => {
     reset(4, { splitProbability: 1, latencyMs: [0, 1] });
     const chunks: Buffer[] = [];
@@ -441,7 +453,7 @@ describe('buffer ownership and flow control', () => {
     client.end();
     await simulation.runUntilIdle();
     expect(Buffer.concat(chunks)).toHaveLength(200_000);
-    expect(simulation.nowMs).toBeGreaterThan(60);
+    expect(simulation.nowMs).toBeGreaterThan(3 * chunks.length);
   });
 
   test('`end` flushes all data even if the window is full', async () => {
@@ -483,7 +495,7 @@ describe('connection resets', () => {
     expect(lengths.size).toBeGreaterThan(4);
   });
 
-  test('are reported to a paused reader, whose unread data is discarded', async () => {
+  test.each(['resumes', 'writes'])('are reported to a paused reader only when it %s', async (action) => {
     for (let seed = 1; seed <= 20; seed++) {
       reset(seed);
       const { client, server, serverHandler } = await pair();
@@ -492,7 +504,11 @@ describe('connection resets', () => {
       await simulation.runFor(10);
       simulation.network.breakConnections('client', 'server');
       await simulation.runFor(10);
-      expect(serverHandler.kinds).toEqual(['closed']);
+      expect(serverHandler.kinds).toEqual([]);
+      if (action === 'resumes') server.resume();
+      else server.write(Buffer.from('in vain'));
+      await simulation.runFor(10);
+      expect(serverHandler.error).toMatchObject({ code: 'ECONNRESET' });
     }
   });
 

@@ -19,6 +19,7 @@ export type Segment =
 export interface PipeReader {
   readonly incarnation: MachineIncarnation;
   readonly isPaused: boolean;
+  readonly unsentBytes: number;
   receive(segment: Segment): void;
 }
 
@@ -45,6 +46,8 @@ export class SimulatedPipe {
   private isDeliveryScheduled = false;
   /** Whether the first segment has arrived and is waiting for the paused reader. */
   private stalled = false;
+  /** When the reader last resumed after a segment had waited for it. */
+  private resumedMs = 0;
   private isWindowUpdatePending = false;
   private broken = false;
   /** The number of faults that hold back every segment, and whether one has arrived meanwhile. */
@@ -81,6 +84,11 @@ export class SimulatedPipe {
     return this.broken;
   }
 
+  /** Whether a reset waits for the paused reader, so that a write in the other direction would fail. */
+  get hasUnreadReset(): boolean {
+    return this.stalled && this.segments.some(({ kind }) => kind === 'reset');
+  }
+
   send(kind: 'accepted' | 'end' | 'reset'): void {
     if (this.broken) return;
     this.segments.push({ kind, atMs: this.arrivalMs() });
@@ -99,6 +107,7 @@ export class SimulatedPipe {
   resume(): void {
     if (!this.stalled) return;
     this.stalled = false;
+    this.resumedMs = this.network.timeline.nowMs;
     this.scheduleDelivery();
   }
 
@@ -171,28 +180,29 @@ export class SimulatedPipe {
     if (reader === null) return;
     if (reader.isPaused) {
       const resetIndex = this.segments.findIndex(({ kind }) => kind === 'reset');
-      if (resetIndex === -1) {
+      if (resetIndex === -1 || reader.unsentBytes === 0) {
         this.stalled = true;
         return;
       }
-      // A reset reaches even a paused reader, and its unread data is lost.
+      // A paused socket learns of a reset only from a write that fails. Its unread data is then lost.
       this.segments.splice(0, resetIndex);
     }
-    const segment = this.dequeue();
+    const segment = this.dequeue(Math.max(this.resumedMs, reader.incarnation.frozenUntilMs));
     this.scheduleDelivery();
     if (segment === undefined) return;
     reader.receive(segment);
     if (!this.broken) this.sendWindowUpdate();
   };
 
-  private dequeue(): Segment | undefined {
+  /** @param backlogMs what arrived before this time has waited in the socket, and is read at once */
+  private dequeue(backlogMs: number): Segment | undefined {
     const first = this.segments.shift();
     if (first?.kind !== 'data') return first;
     const { random, conditions } = this.network;
     const joined = [first.bytes];
     for (
       let next = this.segments[0];
-      next?.kind === 'data' && random.withProbability(conditions.coalesceProbability);
+      next?.kind === 'data' && (next.atMs < backlogMs || random.withProbability(conditions.coalesceProbability));
     ) {
       joined.push(next.bytes);
       this.segments.shift();

@@ -81,6 +81,8 @@ test('a follower forgets the session of a handshake that its throttler has dropp
   zoo.connect('leaver', { to: 1 }).catch(() => {});
   await zoo.simulation.runFor(200);
   zoo.simulation.machine('leaver').kill();
+  // The socket is paused during the handshake, and so reports no reset.
+  for (const cnxn of zoo.member(1).server?.cnxns.connections ?? []) if (cnxn.session === null) cnxn.close();
   await zoo.settle(write);
   const { chain, stats } = zoo.member(1).server ?? expect.unreachable();
   expect(stats.staleRequestsDropped).toBe(1);
