@@ -34,7 +34,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'tests/chapters/32-storage/backup.test.ts',
     'tests/chapters/33-outlook/raft.test.ts',
     'simulator/cluster/election/simulated-election.test.ts',
-    'simulator/cluster/ensemble/{coverage-marks,ensemble-defects,simulated-ensemble}.test.ts',
+    'simulator/cluster/ensemble/{coverage-marks,ensemble-defects,simulated-ensemble,sweep}.test.ts',
     'simulator/cluster/server/{back-pressure,fair-shares}.test.ts',
     'simulator/cluster/server/simulated-{connections,determinism.node,limits,replies}.test.ts',
     'simulator/recipes/*.test.ts',

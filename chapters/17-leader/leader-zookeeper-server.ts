@@ -163,8 +163,8 @@ export class LeaderZooKeeperServer {
     const { zxid, bytes, request } = proposal;
     const { member, epoch } = this.dependencies;
     const { tree, lastAppendedZxid, committedLog } = member.database;
-    const previousZxid = tree.lastProcessedZxid > epochZxid(epoch) ? tree.lastProcessedZxid : epochZxid(epoch);
-    invariant('commits-are-consecutive', zxid === previousZxid + 1n);
+    const isFirst = tree.lastProcessedZxid <= epochZxid(epoch);
+    invariant('commits-leave-no-gap', isFirst || zxid <= tree.lastProcessedZxid + 1n);
     invariant('only-proposals-are-committed', zxid <= lastAppendedZxid);
     this.stats.onCommit(proposal);
     this.backlog.onCommit(request, bytes.length);

@@ -19,6 +19,7 @@ import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-wr
 import { SnapshotFile } from '#32-storage/snapshot/snapshot-file.js';
 import type { SnapshotThrottle } from '#32-storage/snapshot/snapshot-throttle.js';
 import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
+import { threshold } from '#runtime/threshold.js';
 
 const SLICE_BYTES = 0x4_0000;
 /** A throttled snapshot shares the disk with client writes, so its fsyncs must be short. */
@@ -94,7 +95,10 @@ async function writeSnapshot(
     const writer = new SnapshotWriter();
     writer.writeHeader(sessionTimeoutsMs, view.acls);
     opened = await disk.openAsync(path, 'create');
-    const file = new SnapshotFile(opened, settings.throttle ? THROTTLED_FSYNC_INTERVAL_BYTES : FSYNC_INTERVAL_BYTES);
+    const file = new SnapshotFile(
+      opened,
+      settings.throttle ? threshold(THROTTLED_FSYNC_INTERVAL_BYTES) : threshold(FSYNC_INTERVAL_BYTES),
+    );
     const compress = createCompressor(settings.compression ?? 'none', disk);
     while (writeSlice(writer, view)) {
       const drained = writer.drain();
@@ -144,7 +148,7 @@ export async function writeTree(
  * optimizes it once for all slices.
  */
 function writeSlice(writer: TreeWriter, view: TreeView): boolean {
-  while (writer.pendingBytes < SLICE_BYTES) {
+  while (writer.pendingBytes < threshold(SLICE_BYTES)) {
     const node = view.next();
     if (node === undefined) return false;
     writer.writeNode(node.path, node.data, view.aclIdOf(node), node);

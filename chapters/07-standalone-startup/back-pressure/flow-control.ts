@@ -16,6 +16,7 @@ import type { RequestSender } from '#07-standalone-startup/back-pressure/request
 import type { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
 import { isBrief, type TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import { type CnxnOutput, PAUSE_ABOVE_BYTES } from '#07-standalone-startup/connection/cnxn-output.js';
+import { threshold } from '#runtime/threshold.js';
 
 /** How much input is buffered for a slow reader before its socket is paused. */
 const MAX_BUFFERED_BYTES = 0x1_0000;
@@ -106,7 +107,7 @@ export class FlowControl {
     if (!wasPaused && !this.mustPause()) return false;
     this.isPaused = true;
     // Keep buffering a slow reader's input for a while without processing it, so that its pings keep the session alive.
-    if (!this.isFull || this.parser.bufferedBytes > MAX_BUFFERED_BYTES) this.connection.pause();
+    if (!this.isFull || this.parser.bufferedBytes > threshold(MAX_BUFFERED_BYTES)) this.connection.pause();
     return !wasPaused;
   }
 
@@ -124,6 +125,6 @@ export class FlowControl {
   }
 
   private get isFull(): boolean {
-    return this.cnxn.output.unsentBytes + this.replyBudget.reservedBytes > PAUSE_ABOVE_BYTES;
+    return this.cnxn.output.unsentBytes + this.replyBudget.reservedBytes > threshold(PAUSE_ABOVE_BYTES);
   }
 }

@@ -8,6 +8,7 @@
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
 import type { RequestsInProcess } from '#12-request-processors/stats/requests-in-process.js';
+import { threshold } from '#runtime/threshold.js';
 
 export const REQUEST_BUDGET_BYTES = 0x100_0000;
 /** While this server's log is catching up. The quorum then commits in small batches, and no longer outruns it. */
@@ -41,8 +42,9 @@ export class RequestBudget {
   }
 
   admits(sender: RequestSender, frameBytes: number): boolean {
-    const roomBytes = (this.isLogBehind ? CATCH_UP_BUDGET_BYTES : REQUEST_BUDGET_BYTES) - this.inProcess.sizeBytes;
-    if (frameBytes <= MAX_SMALL_REQUEST_BYTES) return roomBytes > 0 || sender.outstanding === 0;
+    const roomBytes =
+      threshold(this.isLogBehind ? CATCH_UP_BUDGET_BYTES : REQUEST_BUDGET_BYTES) - this.inProcess.sizeBytes;
+    if (frameBytes <= threshold(MAX_SMALL_REQUEST_BYTES)) return roomBytes > 0 || sender.outstanding === 0;
     if (roomBytes - this.unloggedBytes > (this.reservations.has(sender) ? 0 : this.reservedBytes)) return true;
     this.hasRefused = true;
     return false;
@@ -50,7 +52,7 @@ export class RequestBudget {
 
   /** Keeps room for an admitted request that has arrived only in part. */
   reserve(sender: RequestSender, frameBytes: number): void {
-    if (frameBytes <= MAX_SMALL_REQUEST_BYTES || this.reservations.has(sender)) return;
+    if (frameBytes <= threshold(MAX_SMALL_REQUEST_BYTES) || this.reservations.has(sender)) return;
     const timer = this.clock.schedule(RESERVATION_MS, () => this.free(sender));
     this.reservations.set(sender, { sizeBytes: frameBytes, timer });
     this.reservedBytes += frameBytes;

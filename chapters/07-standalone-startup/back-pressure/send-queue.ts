@@ -8,6 +8,7 @@ import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
 import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { Fifo } from '#runtime/fifo.js';
+import { threshold } from '#runtime/threshold.js';
 
 /** The maximum size of one write, and how much the socket may buffer before the queue waits for it to drain. */
 const WRITE_BYTES = 0x4_0000;
@@ -39,7 +40,8 @@ export class SendQueue {
 
   /** Writes until the queue is empty or the socket is full. Call it again when the socket has drained. */
   send(): void {
-    while (this.lengthBytes > 0 && this.connection.unsentBytes < WRITE_BYTES) this.connection.write(this.nextWrite());
+    while (this.lengthBytes > 0 && this.connection.unsentBytes < threshold(WRITE_BYTES))
+      this.connection.write(this.nextWrite());
   }
 
   clear(): void {
@@ -48,10 +50,10 @@ export class SendQueue {
 
   /** Coalesces small chunks, since a system call for each would cost more than the copy. */
   private nextWrite(): Uint8Array {
-    const first = this.dequeue(WRITE_BYTES);
-    if (this.lengthBytes === 0 || 4 * first.length >= WRITE_BYTES) return first;
+    const first = this.dequeue(threshold(WRITE_BYTES));
+    if (this.lengthBytes === 0 || 4 * first.length >= threshold(WRITE_BYTES)) return first;
     const parts = [first];
-    let remainingBytes = WRITE_BYTES - first.length;
+    let remainingBytes = threshold(WRITE_BYTES) - first.length;
     while (remainingBytes > 0 && this.lengthBytes > 0) {
       const part = this.dequeue(remainingBytes);
       parts.push(part);

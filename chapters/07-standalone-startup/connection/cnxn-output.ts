@@ -7,6 +7,7 @@ import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-b
 import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
 import type { OutputPool } from '#07-standalone-startup/connection/output-pool.js';
 import type { ReplyArchive } from '#12-request-processors/replies/reply-archive.js';
+import { threshold } from '#runtime/threshold.js';
 
 /** Back-pressure: the server stops reading requests from a client when it owes that client this much. */
 export const PAUSE_ABOVE_BYTES = 0x10_0000;
@@ -60,7 +61,7 @@ export class CnxnOutput {
 
   /** Whether the output is too large to wait for the end of the turn. Small requests can have large replies. */
   get needsFlushNow(): boolean {
-    return this.buffered !== null && this.buffered.lengthBytes > FLUSH_ABOVE_BYTES;
+    return this.buffered !== null && this.buffered.lengthBytes > threshold(FLUSH_ABOVE_BYTES);
   }
 
   /** Output that is held back, or flushed and waiting for the client to read it. */
@@ -121,7 +122,7 @@ export class CnxnOutput {
     if (isBlocked && !this.needsFlushNow && !isClosing) return;
     this.buffered = null;
     if (this.isDiscarding) this.pool.release(archive);
-    else if (isBlocked || archive.referencedBytes > 0 || archive.position > MAX_DIRECT_WRITE_BYTES)
+    else if (isBlocked || archive.referencedBytes > 0 || archive.position > threshold(MAX_DIRECT_WRITE_BYTES))
       this.enqueue(archive);
     // If the write does not complete at once, the socket still refers to the buffer, so it cannot be reused.
     else if (this.connection.write(archive.bytes())) this.pool.release(archive);

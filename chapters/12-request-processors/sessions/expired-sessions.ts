@@ -5,6 +5,7 @@
  */
 import type { SessionId } from '#06-network-protocol/ids.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
+import { threshold } from '#runtime/threshold.js';
 
 /** With at most this many outstanding changes, an expired session is closed immediately. */
 const MAX_CHANGES = 1000;
@@ -29,7 +30,7 @@ export class ExpiredSessions {
 
   add(session: Session): void {
     this.pending.add(session);
-    if (this.changes.count <= MAX_CHANGES) this.closeBatch();
+    if (this.changes.count <= threshold(MAX_CHANGES)) this.closeBatch();
   }
 
   /** Call after each batch. */
@@ -38,7 +39,7 @@ export class ExpiredSessions {
     for (const session of this.pending) {
       scanned += this.changes.count;
       this.closeNow(session);
-      if (scanned > MAX_CHANGES_SCANNED_PER_BATCH) return;
+      if (scanned > threshold(MAX_CHANGES_SCANNED_PER_BATCH)) return;
     }
   }
 

@@ -10,6 +10,7 @@ import type { Buffer } from 'node:buffer';
 import { decodePacket, encodePacket, peekRecord } from '#29-zab/channel/packet-codec.js';
 import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { NO_PACKET_ZXID, PacketType } from '#29-zab/quorum-packets.js';
+import { threshold } from '#runtime/threshold.js';
 
 export const PROGRESS_INTERVAL_BYTES = 0x1_0000;
 
@@ -30,7 +31,7 @@ export class ProgressReporter {
 
   onBytes(lengthBytes: number): void {
     this.unreportedBytes += lengthBytes;
-    if (this.unreportedBytes < PROGRESS_INTERVAL_BYTES) return;
+    if (this.unreportedBytes < threshold(PROGRESS_INTERVAL_BYTES)) return;
     this.unreportedBytes = 0;
     this.channel.send(encodePacket({ type: PacketType.ping, zxid: NO_PACKET_ZXID, sessions: null }));
   }

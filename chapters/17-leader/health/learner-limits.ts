@@ -7,6 +7,7 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MAX_LAG_BYTES } from '#29-zab/member/member-log.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import { approximateSnapshotBytes } from '#32-storage/snapshot-task.js';
+import { threshold } from '#runtime/threshold.js';
 
 /** An allowance for what a REQUEST adds to a client's request. */
 const REQUEST_OVERHEAD_BYTES = 64;
@@ -32,7 +33,7 @@ export class LearnerLimits {
   /** The channel for LEADERINFO, which asks for progress reports unless there is too little data for one. */
   channelWithKeepAliveRequest(): Pick<QuorumChannel, 'readPacket' | 'send'> {
     const { channel } = this;
-    this.expectsProgressReports = this.snapshotBytes > PROGRESS_INTERVAL_BYTES;
+    this.expectsProgressReports = this.snapshotBytes > threshold(PROGRESS_INTERVAL_BYTES);
     if (!this.expectsProgressReports) return channel;
     return {
       readPacket: () => channel.readPacket(),
@@ -77,6 +78,6 @@ export class LearnerLimits {
   }
 
   private get maxBacklogBytes(): number {
-    return MAX_LAG_BYTES + this.master.outstandingBytes;
+    return threshold(MAX_LAG_BYTES) + this.master.outstandingBytes;
   }
 }

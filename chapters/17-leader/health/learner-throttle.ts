@@ -17,6 +17,7 @@ import type { SessionTimeout } from '#29-zab/channel/packet-codec.js';
 import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { type LearnerPacket, PacketType } from '#29-zab/quorum-packets.js';
 import { Fifo } from '#runtime/fifo.js';
+import { threshold } from '#runtime/threshold.js';
 
 /** The limit on forwarded writes that are proposed but not committed, and separately on each learner's queue. */
 export const FORWARDED_BUDGET_BYTES = 0x200_0000;
@@ -106,7 +107,10 @@ export class LearnerThrottle<L extends ThrottledLearner> {
 
   private get isFull(): boolean {
     if (this.backlog.events.isBehind) return true;
-    return this.backlog.forwardedBytes >= (this.backlog.isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES);
+    return (
+      this.backlog.forwardedBytes >=
+      threshold(this.backlog.isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES)
+    );
   }
 
   private mustWait(learner: L, { type }: LearnerPacket): boolean {
@@ -148,7 +152,7 @@ export class LearnerThrottle<L extends ThrottledLearner> {
   }
 
   private pauseOrResume({ isFollower, channel }: L, { sizeBytes }: LearnerQueue): void {
-    const isLong = sizeBytes > FORWARDED_BUDGET_BYTES;
+    const isLong = sizeBytes > threshold(FORWARDED_BUDGET_BYTES);
     channel.setThrottled(isLong && !(isFollower && this.isStalled));
     if (isLong && isFollower) this.stallTimer ??= this.clock.schedule(this.stallMs, () => this.onStall());
   }

@@ -11,6 +11,7 @@ import { Buffer } from 'node:buffer';
 import type { Connection } from '#00-introduction/world.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { Fifo } from '#runtime/fifo.js';
+import { threshold } from '#runtime/threshold.js';
 
 export const CHUNK_BYTES = 0x4_0000;
 const INITIAL_TAIL_BYTES = 0x1000;
@@ -38,7 +39,7 @@ export class PacketQueue {
 
   /** @param bytes copied at once */
   push(bytes: Uint8Array): void {
-    if (this.tail.position + bytes.length > CHUNK_BYTES) this.sealTail();
+    if (this.tail.position + bytes.length > threshold(CHUNK_BYTES)) this.sealTail();
     this.tail.writeRaw(bytes);
     this.tailPackets++;
   }
@@ -66,7 +67,7 @@ export class PacketQueue {
     if (this.tail.position === 0) return;
     const bytes = this.tail.bytes();
     // An archive grows by doubling, and the limits on a backlog do not count the unused part.
-    const isOversized = this.tail.capacityBytes - bytes.length > CHUNK_BYTES / 16;
+    const isOversized = this.tail.capacityBytes - bytes.length > threshold(CHUNK_BYTES) / 16;
     this.pushChunk({ bytes: isOversized ? Buffer.from(bytes) : bytes, packets: this.tailPackets });
     this.tailPackets = 0;
     this.tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);

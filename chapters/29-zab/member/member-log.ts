@@ -8,6 +8,7 @@ import { type BatchSettings, TunedSyncProcessor } from '#12-request-processors/f
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import type { Database } from '#32-storage/database.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
+import { threshold } from '#runtime/threshold.js';
 
 /**
  * How far a log or a follower may fall behind the committed transactions. That much waits in memory for it. Beyond the
@@ -63,7 +64,7 @@ export class MemberLog {
 
   /** Whether writes should slow down, so that a burst does not take this log to `MAX_LAG_BYTES`. */
   isBehind(uncommittedBytes: number): boolean {
-    return this.unloggedBytes - uncommittedBytes > MAX_LAG_BYTES / 16;
+    return this.unloggedBytes - uncommittedBytes > threshold(MAX_LAG_BYTES) / 16;
   }
 
   /**
@@ -71,7 +72,7 @@ export class MemberLog {
    * @param uncommittedBytes the size of the transactions that were added and are not committed yet
    */
   stallReason(uncommittedBytes: number): string | null {
-    if (this.unloggedBytes - uncommittedBytes > MAX_LAG_BYTES) {
+    if (this.unloggedBytes - uncommittedBytes > threshold(MAX_LAG_BYTES)) {
       return `the transaction log is more than ${MAX_LAG_BYTES >> 20} MiB behind the ensemble; ${DISK_ADVICE}`;
     }
     if (this.syncProcessor.flushElapsedMs() > this.syncLimitMs) {

@@ -12,6 +12,7 @@ import { approximateSnapshotBytes } from '#32-storage/snapshot-task.js';
 import { epochBoundariesOf } from '#32-storage/txn-log/epoch-boundaries.js';
 import type { LogIndex } from '#32-storage/txn-log/log-index.js';
 import type { HistorySources } from '#32-storage/txn-log/txn-history.js';
+import { threshold } from '#runtime/threshold.js';
 
 /** Bounds on the limit that `snapshotSizeFactor` sets. */
 const MIN_HISTORY_BYTES = 0x10_0000;
@@ -38,6 +39,6 @@ export function historySources(
 /** Negative if the log must not be read. */
 function maxHistoryBytes(tree: DataTree, factor: number): number {
   if (factor < 0) return -1;
-  const targetBytes = factor === 0 ? MAX_HISTORY_BYTES : approximateSnapshotBytes(tree) * factor;
-  return Math.min(Math.max(MIN_HISTORY_BYTES, targetBytes), MAX_HISTORY_BYTES);
+  const targetBytes = factor === 0 ? threshold(MAX_HISTORY_BYTES) : approximateSnapshotBytes(tree) * factor;
+  return Math.min(Math.max(threshold(MIN_HISTORY_BYTES), targetBytes), threshold(MAX_HISTORY_BYTES));
 }

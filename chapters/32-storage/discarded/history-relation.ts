@@ -10,6 +10,7 @@ import type { DataNode } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';
 import { CONFIG_PATH, isReservedPath } from '#01-data-model/znode/reserved-paths.js';
+import { threshold } from '#runtime/threshold.js';
 
 export type HistoryRelation =
   /** The new tree accounts for everything in the old one: this server had only fallen behind. */
@@ -38,7 +39,7 @@ export async function compareHistories(old: DataTree, next: DataTree, clock: Clo
       }
       hasLostChange ||= successor ? !isLaterState(node, successor, old, next) : !mayBeDeleted(node, old, next);
       if (hasCommonNode && hasLostChange) break;
-      if (count % NODES_PER_SLICE === 0) await new Promise<void>((resolve) => clock.schedule(0, resolve));
+      if (count % threshold(NODES_PER_SLICE) === 0) await new Promise<void>((resolve) => clock.schedule(0, resolve));
     }
   } finally {
     nodes.end();

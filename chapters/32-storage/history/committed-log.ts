@@ -12,6 +12,7 @@ import { invariant } from '#00-introduction/invariant.js';
 import { toUnpooledBuffer } from '#01-data-model/memory/slab.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { Fifo } from '#runtime/fifo.js';
+import { threshold } from '#runtime/threshold.js';
 
 export interface LoggedTxn {
   readonly zxid: Zxid;
@@ -47,7 +48,8 @@ export class CommittedLog {
     this.txns.push(txn);
     this.listener?.(txn);
     this.sizeBytes += bytes.length;
-    while (this.length > this.maxCount || (this.sizeBytes > MAX_BYTES && this.length > 1)) this.evictOldest();
+    while (this.length > this.maxCount || (this.sizeBytes > threshold(MAX_BYTES) && this.length > 1))
+      this.evictOldest();
   }
 
   /**

@@ -6,6 +6,7 @@
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { lowerInt } from '#runtime/long-halves.js';
+import { threshold } from '#runtime/threshold.js';
 
 /** A learner that has missed more epochs than this receives a snapshot. */
 const MAX_BOUNDARIES = 1000;
@@ -18,7 +19,7 @@ export function recordEpochBoundary(tree: DataTree, next: Zxid): void {
   if (lowerInt(next) !== 1 || next <= tree.lastProcessedZxid) return;
   const boundaries = boundariesByTree.get(tree) ?? new Map<Zxid, Zxid>();
   boundariesByTree.set(tree, boundaries.set(next, tree.lastProcessedZxid));
-  if (boundaries.size > MAX_BOUNDARIES) boundaries.delete(boundaries.keys().next().value as Zxid);
+  if (boundaries.size > threshold(MAX_BOUNDARIES)) boundaries.delete(boundaries.keys().next().value as Zxid);
 }
 
 /** Maps the first zxid of an epoch to the zxid before it. */

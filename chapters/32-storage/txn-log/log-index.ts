@@ -4,6 +4,7 @@
  */
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { FILE_HEADER_BYTES } from '#20-data-files/txn-log-format.js';
+import { threshold } from '#runtime/threshold.js';
 
 const SPACING_BYTES = 0x10_0000;
 /** Enough for the last 8 GiB. */
@@ -21,8 +22,8 @@ export class LogIndex {
   /** Records that the entry with this zxid starts at this position. Call in log order. */
   add(path: string, zxid: Zxid, positionBytes: number): void {
     const last = this.entries.at(-1);
-    if (positionBytes - (last?.path === path ? last.positionBytes : 0) < SPACING_BYTES) return;
-    if (this.entries.push({ path, zxid, positionBytes }) > MAX_ENTRIES) this.entries.shift();
+    if (positionBytes - (last?.path === path ? last.positionBytes : 0) < threshold(SPACING_BYTES)) return;
+    if (this.entries.push({ path, zxid, positionBytes }) > threshold(MAX_ENTRIES)) this.entries.shift();
   }
 
   /** Returns the position of an entry at or before this zxid, or of the file's first entry if none is indexed. */

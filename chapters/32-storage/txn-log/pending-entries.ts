@@ -11,6 +11,7 @@ import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { ENTRY_OVERHEAD_BYTES, encodeEntry, encodeSerializedEntry } from '#20-data-files/txn-log-format.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { Fifo } from '#runtime/fifo.js';
+import { threshold } from '#runtime/threshold.js';
 
 const INITIAL_BYTES = 0x1_0000;
 const SLICE_BYTES = 0x10_0000;
@@ -49,7 +50,7 @@ export class PendingEntries {
 
   /** Removes at least one of the oldest entries and returns their bytes, which are valid until the next call. */
   drainSlice(): Buffer {
-    this.encodeUpTo(SLICE_BYTES);
+    this.encodeUpTo(threshold(SLICE_BYTES));
     const { encoded, inFlight } = this;
     if (inFlight.capacityBytes > MAX_REUSED_BUFFER_BYTES) inFlight.replaceMemory(INITIAL_BYTES);
     else inFlight.reset();

@@ -11,6 +11,7 @@ import { readEntries, TxnLogCursor } from '#20-data-files/io/txn-log-cursor.js';
 import type { CommittedLog, LoggedTxn } from '#32-storage/history/committed-log.js';
 import type { LogIndex } from '#32-storage/txn-log/log-index.js';
 import { isMissingFile } from '#runtime/missing-file.js';
+import { threshold } from '#runtime/threshold.js';
 
 export interface LogSources {
   readonly disk: Disk;
@@ -88,11 +89,11 @@ export class TxnHistory {
     // The committed log may evict these before the read finishes.
     const unsubscribe = this.committedLog.subscribe((txn) => {
       laterBytes += txn.bytes.length;
-      if (laterBytes <= MAX_LATER_BYTES) later.push(txn);
+      if (laterBytes <= threshold(MAX_LATER_BYTES)) later.push(txn);
     });
     try {
       const earlier = await readHistory(sources, first, oldest?.zxid ?? sources.lastZxid, sources.maxBytes);
-      if (earlier !== null && laterBytes <= MAX_LATER_BYTES) this.loaded = earlier.concat(later);
+      if (earlier !== null && laterBytes <= threshold(MAX_LATER_BYTES)) this.loaded = earlier.concat(later);
       return use();
     } finally {
       this.loaded = null;

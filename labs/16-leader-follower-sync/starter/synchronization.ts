@@ -44,6 +44,7 @@ import { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import type { Database } from '#32-storage/database.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { applyTransaction, type TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+import { threshold } from '#runtime/threshold.js';
 
 // ------------------------------------------------------------------------------------------- the leader's side
 
@@ -197,7 +198,7 @@ class LogSyncTarget implements SyncTarget {
     invariant('synchronization-appends-in-zxid-order', txn.zxid > this.lastZxid);
     this.database.appendSerialized(txn);
     this.database.applyCommitted(txn, transaction);
-    if (this.database.pendingBytes > MAX_PENDING_BYTES) this.database.commitNow();
+    if (this.database.pendingBytes > threshold(MAX_PENDING_BYTES)) this.database.commitNow();
   }
 
   persist(): Promise<void> {

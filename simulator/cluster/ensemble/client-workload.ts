@@ -16,12 +16,14 @@ import { createTreeRequests, TWINS } from '#simulator/cluster/ensemble/tree-requ
 
 const REGISTERS = ['/one', '/two', '/three'];
 const BALLAST = '/ballast';
-const MAX_PAUSE_MS = 400;
 
 export interface ClientProfile {
   readonly isWriter: boolean;
   readonly sessionTimeoutMs: number;
   readonly maxConcurrentRequests: number;
+  /** Between two bursts of requests. */
+  readonly maxPauseMs: number;
+  readonly connectOptions?: Parameters<SimulatedEnsemble['connect']>[1];
   /** Shorter values are padded to this length. */
   readonly valueBytes: number;
   /** The size of a znode that only makes the tree large; 0 for none. */
@@ -40,6 +42,7 @@ const DEFAULT_PROFILE: ClientProfile = {
   // Short enough that sessions sometimes expire.
   sessionTimeoutMs: 4000,
   maxConcurrentRequests: 4,
+  maxPauseMs: 400,
   valueBytes: 0,
   ballastBytes: 0,
   canBeReadOnly: false,
@@ -94,7 +97,12 @@ export class ClientWorkload {
     for (let resumed = session; ; resumed = undefined) {
       // The final reads need a server with a quorum, and a session that outlasts a slow disk.
       const { sessionTimeoutMs, canBeReadOnly } = this.isStopped ? DEFAULT_PROFILE : this.profile;
-      const options = { sessionTimeoutMs, canBeReadOnly, ...(resumed && { session: resumed }) };
+      const options = {
+        ...this.profile.connectOptions,
+        sessionTimeoutMs,
+        canBeReadOnly,
+        ...(resumed && { session: resumed }),
+      };
       this.zooKeeper = await ignoreClientErrors(this.zoo.connect(this.name, options));
       if (this.zooKeeper && (await this.runSession(this.zooKeeper, resumed === undefined))) return;
     }
@@ -116,12 +124,8 @@ export class ClientWorkload {
       if (this.profile.closesSessions && this.random.integer(4) === 0) replies.push(zooKeeper.close());
       await Promise.all(replies.map(ignoreClientErrors));
       if (isSessionEnded(zooKeeper)) return false;
-      await new Promise<void>((resolve) => {
-        this.zoo.simulation.schedule(
-          this.random.integer(this.sendTreeRequest ? MAX_PAUSE_MS / 4 : MAX_PAUSE_MS),
-          resolve,
-        );
-      });
+      const pauseMs = this.random.integer(this.profile.maxPauseMs / (this.sendTreeRequest ? 4 : 1));
+      await new Promise<void>((resolve) => this.zoo.simulation.schedule(pauseMs, resolve));
     }
     if (this.profile.keepsWatch) await ignoreClientErrors(zooKeeper.setData(watched, this.nextValue()));
     const reads = REGISTERS.map((register) => zooKeeper.getData(register));

@@ -1,7 +1,7 @@
 /** What a simulated server's disk is certain to hold after a power loss, read from its files and not from its memory. */
 import { Buffer } from 'node:buffer';
 import { hex, NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
-import { ACCEPTED_EPOCH } from '#20-data-files/epoch-file.js';
+import { ACCEPTED_EPOCH, CURRENT_EPOCH } from '#20-data-files/epoch-file.js';
 import { parseSnapshotName, sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { FILE_HEADER_BYTES } from '#20-data-files/txn-log-format.js';
 import { nextConfigPath } from '#25-production-ensemble/configuration-files.js';
@@ -49,6 +49,10 @@ export class DurableState {
 
   get acceptedEpoch(): bigint {
     return BigInt(this.readText(`${this.dataDir}/${VERSION_DIR}/${ACCEPTED_EPOCH}`));
+  }
+
+  get currentEpoch(): bigint {
+    return BigInt(this.readText(`${this.dataDir}/${VERSION_DIR}/${CURRENT_EPOCH}`));
   }
 
   /** Whether the server has saved this version of the configuration, as proposed or as committed. */

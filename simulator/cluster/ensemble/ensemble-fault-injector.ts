@@ -5,7 +5,7 @@ import { DiskFaultInjector } from '#simulator/cluster/ensemble/disk-fault-inject
 import type { Stall } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import { aimAt, MAX_FAULT_MS, skewedMs } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import type { EnsembleFault, EnsemblePlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
-import type { Occurrence } from '#simulator/cluster/ensemble/protocol-events.js';
+import { IO_STEP, type Occurrence } from '#simulator/cluster/ensemble/protocol-events.js';
 import {
   ELECTION_PORT,
   type SimulatedEnsemble,
@@ -16,6 +16,7 @@ import {
 const POLL_INTERVAL_MS = 500;
 /** Longer than any fsync takes. */
 const FINAL_RESTART_DELAY_MS = 10_000;
+const MAX_BRIEF_PAUSE_MS = 100;
 const GRADUAL_FAILURE_MS = 1000;
 const SLOW_CLIENT_MS = [50, 600] as const;
 /** About the time that a new connection's handshake takes. */
@@ -31,6 +32,8 @@ export class EnsembleFaultInjector {
   refusalCount = 0;
   /** The number of times that a trigger has fired. */
   triggeredCount = 0;
+  /** Whether anything worse has struck than the brief pauses that every machine has. */
+  hasStruck = false;
   /** The servers that have crashed for good. */
   readonly lostServers = new Set<SimulatedMember>();
   /** Restarts the process on a client machine. */
@@ -99,8 +102,11 @@ export class EnsembleFaultInjector {
       const { simulation } = this.zoo;
       // With one duration, every repetition would lead to the same race.
       const forMs = trigger.times > 1 ? skewedMs(simulation.random, fault.forMs + 1) : fault.forMs;
+      const strike = (): unknown => this.isStopped || this.strike({ ...aimAt(fault, occurrence), forMs });
+      // A timer could not strike between two blocking calls.
+      if (trigger.event === IO_STEP) strike();
       // Without a delay, this still precedes the end of the server's turn, in which its packets leave.
-      simulation.schedule(trigger.delayMs, () => this.isStopped || this.strike({ ...aimAt(fault, occurrence), forMs }));
+      else simulation.schedule(trigger.delayMs, strike);
     }
   }
 
@@ -116,6 +122,7 @@ export class EnsembleFaultInjector {
   }
 
   private strike(fault: EnsembleFault): void {
+    this.hasStruck ||= fault.kind !== 'freeze' || fault.forMs > MAX_BRIEF_PAUSE_MS;
     if ('client' in fault) this.strikeClient(fault);
     else this.strikeServers(fault);
   }
@@ -170,6 +177,9 @@ export class EnsembleFaultInjector {
       }
       case 'deserted leader':
         if (zoo.leader) this.desert(zoo.leader, fault);
+        return;
+      case 'wrong leader':
+        for (const id of [fault.rival, fault.server]) zoo.member(id).mislead(zoo.member(fault.rival).id);
         return;
       case 'wiped disk':
         this.wipe(zoo.member(fault.server));

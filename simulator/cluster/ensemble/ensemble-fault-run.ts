@@ -6,6 +6,7 @@
  *
  * - `ensemble-recovers`: soon after the faults are healed, all running servers are serving, have caught up, and answer
  *   clients, even if a minority stays down.
+ * - `changes-cause-no-outage`: without faults, a voter of the latest configuration leads within three seconds.
  * - `replicas-converge`: servers that have applied the same zxid have the same tree.
  * - `no-ephemeral-outlives-its-session`, on any server.
  * - `only-disk-errors-stop-a-server`, and `roles-throw-no-exceptions`.
@@ -19,6 +20,7 @@ import type { Roles } from '#08-cluster-startup/role.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import { Leader } from '#17-leader/leader.js';
 import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
+import { thresholdScale } from '#runtime/threshold.js';
 import { checkSessions } from '#simulator/checkers/session-checker.js';
 import { type Violation, ZabChecker } from '#simulator/checkers/zab-checker.js';
 import { instrumentMember, instrumentStandalone, type ZabEvent } from '#simulator/checkers/zab-event.js';
@@ -32,10 +34,15 @@ import {
   clientProfileOf,
   ensembleOptionsOf,
   leaveZxids,
-  narrowBudget,
   setUpMachines,
+  thresholdFactorOf,
 } from '#simulator/cluster/ensemble/ensemble-setup.js';
-import { occurrenceAtClient, occurrenceInZab, occurrenceOnDisk } from '#simulator/cluster/ensemble/protocol-events.js';
+import {
+  occurrenceAtClient,
+  occurrenceInZab,
+  occurrenceOfIo,
+  occurrenceOnDisk,
+} from '#simulator/cluster/ensemble/protocol-events.js';
 import { ReconfigNemesis } from '#simulator/cluster/ensemble/reconfig-nemesis.js';
 import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { StateChecker } from '#simulator/cluster/ensemble/state-checker.js';
@@ -48,6 +55,8 @@ export type RolesFactory = (peer: Pick<QuorumPeer, 'member'>) => Roles;
 const RECOVERY_LIMIT_MS = 120_000;
 /** After the last stall has ended, the timeouts that it caused have expired within this time. */
 const SETTLING_MS = 3000;
+/** Less than `initLimit`, for which a leader without a quorum would wait. */
+const MAX_OUTAGE_MS = 3000;
 const MAX_ZXIDS_BEFORE_ROLLOVER = 100;
 
 /** @param createRoles replaces the servers' roles, for testing that the checkers catch defects */
@@ -96,6 +105,7 @@ export class EnsembleFaultRun {
   readonly stateChecker: StateChecker | null;
   readonly backupJob: BackupJob | null;
   private readonly clients: readonly ClientWorkload[];
+  private lastLedMs = Number.POSITIVE_INFINITY;
 
   /** @param checksState false for a lab, whose file may keep other state, and whose report shows the harm to a client */
   constructor(plan: EnsemblePlan, createRoles: RolesFactory, checksState = true) {
@@ -122,19 +132,31 @@ export class EnsembleFaultRun {
     this.faults.restartClient = (name) => this.clients[names.indexOf(name)]?.restart();
     this.faults.onWipe = (member) => this.stateChecker?.recoveries.get(member)?.onEmptyDisk();
     zoo.simulation.onEvent((event) => this.faults.onOccurrence(occurrenceOnDisk(event)));
+    if (plan.isShort) zoo.simulation.onEvent((event) => this.faults.onOccurrence(occurrenceOfIo(event)));
   }
 
   async run(): Promise<void> {
+    thresholdScale.factor = thresholdFactorOf(this.plan);
+    try {
+      await this.runAndCheck();
+    } finally {
+      thresholdScale.factor = 1;
+    }
+  }
+
+  private async runAndCheck(): Promise<void> {
     const { zoo, plan, faults, checker, stateChecker, nemesis } = this;
-    const clients = [...this.clients, ...(nemesis ? [nemesis] : [])];
+    const clients = [...this.clients, ...(nemesis && !plan.reconfigs ? [nemesis] : [])];
     const { simulation } = zoo;
     const findViolation = (): Violation | null => {
       stateChecker?.check();
+      if (stateChecker && nemesis) this.checkOutage(stateChecker);
       return checker.violation ?? stateChecker?.violation ?? this.unexpectedStop;
     };
     const hasViolation = (): boolean => findViolation() !== null;
     zoo.startAll().catch(() => {});
     for (const fault of plan.faults) simulation.schedule(fault.atMs, () => faults.inject(fault));
+    if (plan.reconfigs) nemesis?.runScript(plan.reconfigs, plan.participants).catch(() => {});
     this.backupJob?.runUntil(plan.durationMs);
     let activeClients = clients.length;
     const work = Promise.all(clients.map((client) => client.run().then(() => activeClients--)));
@@ -151,7 +173,8 @@ export class EnsembleFaultRun {
     }
     this.violation = findViolation() ?? this.checkFinalState(isDone());
     // Too few zxids and a tight throttle are faults that do not end.
-    if (stateChecker && this.violation === null && !this.has('zxid rollover') && !this.has('throttled requests')) {
+    const staysCalm = !this.has('zxid rollover') && !this.has('throttled requests');
+    if (stateChecker && this.violation === null && staysCalm && !plan.isShort) {
       Object.assign(simulation.network.conditions, { resetProbability: 0, refuseProbability: 0, slowProbability: 0 });
       await simulation.run({ until: hasViolation, untilMs: plan.durationMs + MAX_STALL_MS + SETTLING_MS });
       await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
@@ -161,6 +184,15 @@ export class EnsembleFaultRun {
     this.violation ??= this.roleFailure;
     // A restore takes back what the clients have been promised.
     if (!this.has('restores')) this.violation ??= checkSessions(this.transcript.entries, checker.history);
+  }
+
+  private checkOutage({ configurations, fail }: StateChecker): void {
+    const { zoo, plan, faults } = this;
+    if (faults.hasStruck || plan.network === 'faulty' || this.has('zxid rollover') || this.has('restores')) return;
+    const { nowMs } = zoo.simulation;
+    if (zoo.leaders.some(({ id, server }) => server && configurations.at(-1)?.weightOf(id))) this.lastLedMs = nowMs;
+    else if (nowMs - this.lastLedMs > MAX_OUTAGE_MS)
+      fail('changes-cause-no-outage', `no server has led since ${Math.round(this.lastLedMs)} ms`);
   }
 
   private has(feature: Feature): boolean {
@@ -179,7 +211,6 @@ export class EnsembleFaultRun {
       const { server } = broadcast;
       const { random } = this.zoo.simulation;
       this.stateChecker?.onBroadcastStart(id, broadcast);
-      if (this.has('heavy load')) narrowBudget(server);
       if (this.has('zxid rollover') && this.zoo.simulation.nowMs < this.plan.durationMs)
         leaveZxids(server, random.integer(MAX_ZXIDS_BEFORE_ROLLOVER));
     };

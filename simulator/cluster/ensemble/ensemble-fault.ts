@@ -41,6 +41,8 @@ export type DataFault = { readonly atMs: number; readonly forMs: number } & (
   | { readonly kind: 'lost connections' }
   /** The other servers lose their connections to the leader, which notices only after `syncLimit`. */
   | { readonly kind: 'deserted leader' }
+  /** The server and the rival both act as if the rival had been elected. Zab must be safe whatever an election says. */
+  | { readonly kind: 'wrong leader'; readonly server: number; readonly rival: number }
   | { readonly kind: 'client partition' | 'slow client'; readonly client: number }
   /** The client pauses, and its partition ends this long after an expiry, so that what the client has sent arrives then. */
   | { readonly kind: 'partition until an expiry'; readonly client: number }
@@ -86,6 +88,8 @@ export function randomEnsembleFault(
     case 'lost connections':
     case 'deserted leader':
       return { ...timing, kind };
+    case 'wrong leader':
+      return { ...timing, kind, server, rival: random.pick(ids) };
     case 'interrupted start':
       return { ...timing, kind, server, afterSteps: random.integer(MAX_STEPS) };
     case 'crash at a disk step':
@@ -174,6 +178,8 @@ function formatEffect(fault: EnsembleFault): string {
       return 'all client connections break';
     case 'deserted leader':
       return `the other servers lose their connections to the leader, which is isolated ${duration}`;
+    case 'wrong leader':
+      return `server ${fault.server} takes server ${fault.rival} for the winner of an election, and so does that server`;
     case 'client partition':
       return `client ${fault.client} is partitioned from all servers ${duration}`;
     case 'partition until an expiry':

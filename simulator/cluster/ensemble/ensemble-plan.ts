@@ -47,6 +47,7 @@ export const FEATURES = [
   'purges',
   'compressed snapshots',
   'delayed flushes',
+  'small thresholds',
 ] as const;
 
 export type Feature = (typeof FEATURES)[number];
@@ -66,6 +67,10 @@ export interface EnsemblePlan {
   readonly files: 'few' | 'many';
   /** Whether a client continuously reconfigures the ensemble. */
   readonly reconfig: boolean;
+  /** The changes that it requests instead of random ones. */
+  readonly reconfigs?: readonly { readonly atMs: number; readonly joining?: string[]; readonly leaving?: string[] }[];
+  /** For the sweep: the clients hardly pause, each stays on one server, and no calm period follows. */
+  readonly isShort?: boolean;
   readonly features: readonly Feature[];
   /** How long the clients work. All faults start within this time. */
   readonly durationMs: number;
@@ -176,7 +181,7 @@ export function* shrinkCandidates(plan: EnsemblePlan): Generator<EnsemblePlan> {
 function faultsUpToServer({ faults }: EnsemblePlan, maxId: number): Pick<EnsemblePlan, 'faults'> {
   const idsOf = (fault: EnsembleFault): number[] =>
     Object.entries(fault).flatMap(([name, value]) =>
-      ['server', 'from', 'to', 'one', 'other', 'side'].includes(name) ? (value as number | number[]) : [],
+      ['server', 'rival', 'from', 'to', 'one', 'other', 'side'].includes(name) ? (value as number | number[]) : [],
     );
   return { faults: faults.filter((fault) => idsOf(fault).every((id) => id <= maxId)) };
 }
@@ -192,6 +197,7 @@ export function formatPlan({
   disks,
   files,
   reconfig,
+  reconfigs,
   features,
   faults,
 }: EnsemblePlan): string {
@@ -203,7 +209,7 @@ export function formatPlan({
     `${network} network`,
     `${disks} disks`,
     files === 'many' ? 'frequent snapshots' : 'rare snapshots',
-    ...(reconfig ? ['continuous reconfiguration'] : []),
+    ...(reconfig ? [reconfigs ? `reconfigs ${JSON.stringify(reconfigs)}` : 'continuous reconfiguration'] : []),
     ...features,
   ];
   const lines = faults.map((fault) => `${String(fault.atMs).padStart(8)} ms: ${formatEnsembleFault(fault)}\n`);

@@ -1,6 +1,5 @@
 /** Turns the options and features of a plan into the configuration of its servers and clients. */
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import { FORWARDED_BUDGET_BYTES } from '#17-leader/health/learner-throttle.js';
 import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import type { ClientProfile } from '#simulator/cluster/ensemble/client-workload.js';
 import type { EnsemblePlan, Feature } from '#simulator/cluster/ensemble/ensemble-plan.js';
@@ -25,7 +24,6 @@ const HEAVY_LOAD = {
   client: { maxConcurrentRequests: 24, valueBytes: 300 },
   server: { globalOutstandingLimit: 8, requestThrottleMaxRequests: 4 },
   network: { windowBytes: 2048 },
-  forwardedBytes: 256,
 };
 
 const LOG_DIRECTORY = '/log';
@@ -66,6 +64,8 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
     ...(has('an oracle') && { oraclePick: 1 + random.integer(participants) }),
     network: {
       ...NETWORKS[plan.network],
+      // A large value then arrives in parts.
+      ...(has('small thresholds') && { windowBytes: 1024 }),
       ...(has('heavy load') && HEAVY_LOAD.network),
       ...(has('long distances') && { latencyMs: LONG_DISTANCE_MS }),
     },
@@ -111,9 +111,13 @@ export function randomWeights(random: SeededRandom, ids: readonly (number | bigi
 }
 
 /** The second client only reads. */
-export function clientProfileOf({ features }: EnsemblePlan, index: number): Partial<ClientProfile> {
+export function clientProfileOf(
+  { features, isShort, participants }: EnsemblePlan,
+  index: number,
+): Partial<ClientProfile> {
   return {
     isWriter: index !== 1,
+    ...(isShort && { maxPauseMs: 12, connectOptions: { to: participants - index, retryDelayMs: 20 } }),
     canBeReadOnly: features.includes('read-only mode'),
     closesSessions: features.includes('closing sessions') || features.includes('unlisted closes'),
     keepsWatch: features.includes('lasting watches') || features.includes('throttled requests'),
@@ -122,15 +126,17 @@ export function clientProfileOf({ features }: EnsemblePlan, index: number): Part
     // Below `syncLimit`, so that a deposed leader expires sessions before it notices that it has no quorum.
     ...(features.includes('short sessions') && { sessionTimeoutMs: 2 * TICK_MS }),
     ...(features.includes('heavy load') && HEAVY_LOAD.client),
-    // Through the small windows of a heavy load, the snapshot would take longer than `initLimit`.
-    ...(features.includes('large snapshots') && !features.includes('heavy load') && LARGE_SNAPSHOTS.client),
+    // Through small TCP windows, the snapshot would take longer than `initLimit`.
+    ...(features.includes('large snapshots') && !hasSmallThresholds(features) && LARGE_SNAPSHOTS.client),
   };
 }
 
-/** Uses up most of a new leader's budget for forwarded writes, so that a burst makes it hold the learners' requests back. */
-export function narrowBudget({ backlog }: LeaderZooKeeperServer): void {
-  backlog.forwardedBytes += FORWARDED_BUDGET_BYTES - HEAVY_LOAD.forwardedBytes;
-}
+const hasSmallThresholds = (features: readonly Feature[]): boolean =>
+  features.includes('small thresholds') || features.includes('heavy load');
+
+/** All thresholds shrink alike, so they keep their order: 4 MiB become between 64 bytes and 4 KiB. */
+export const thresholdFactorOf = ({ seed, features }: EnsemblePlan): number =>
+  hasSmallThresholds(features) ? 2 ** -(16 - (seed % 7)) : 1;
 
 /** Lowers a new leader's private limit on its zxid counter, because four billion writes would take too long. */
 export function leaveZxids({ proposals }: LeaderZooKeeperServer, count: number): void {

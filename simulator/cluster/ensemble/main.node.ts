@@ -17,8 +17,9 @@ import {
   runEnsemblePlan,
   shrinkEnsemblePlan,
 } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { type EnsemblePlan, formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
+import { createSweepPlans } from '#simulator/cluster/ensemble/sweep.js';
 import { RECIPE_NAMES, type RecipeName } from '#simulator/recipes/models/recipe-models.js';
 import { createRecipePlan } from '#simulator/recipes/recipe-plan.js';
 import {
@@ -38,6 +39,7 @@ interface Options {
   readonly keepGoing?: true;
   readonly show?: true;
   readonly changes?: true;
+  readonly sweep?: true;
   readonly defect?: EnsembleDefect;
   readonly recipes?: true | RecipeName;
 }
@@ -68,7 +70,7 @@ const program = new Command('npm run sim --')
       .argParser(parseCount)
       .default(Date.now() % 1_000_000, 'derived from the current time'),
   )
-  .option('--runs <number>', 'number of runs (default: 1 with --seed, otherwise 100)', parseCount)
+  .option('--runs <number>', 'number of runs (default: 1 with --seed, all with --sweep, otherwise 100)', parseCount)
   .option('--duration <time>', 'start new runs for this long, such as 600, 10m or 1h', parseSeconds)
   .option('--keep-going', 'list every failing seed, instead of shrinking the first')
   .option('--show', 'print the fault plan and diagram of passing runs too')
@@ -79,11 +81,19 @@ const program = new Command('npm run sim --')
       .choices(RECIPE_NAMES)
       .conflicts(['changes', 'defect']),
   )
+  .addOption(
+    new Option(
+      '--sweep',
+      'add a fault at every I/O step of some leader changes; --seed then numbers these runs',
+    ).conflicts(['changes', 'defect', 'recipes']),
+  )
   .action(async (options: Options, command: Command) => {
-    const defaultRuns = command.getOptionValueSource('seed') === 'cli' ? 1 : 100;
+    const hasSeed = command.getOptionValueSource('seed') === 'cli';
+    const defaultRuns = hasSeed ? 1 : options.sweep ? Number.POSITIVE_INFINITY : 100;
     const runs = options.runs ?? (options.duration === undefined ? defaultRuns : Number.POSITIVE_INFINITY);
     const { defect, recipes, changes } = options;
     if (defect) process.exitCode = await showDefect(defect);
+    else if (options.sweep) process.exitCode = await sweep({ ...options, runs, seed: hasSeed ? options.seed : 1 });
     else if (recipes) process.exitCode = await runAll(recipeSearch(recipes), { ...options, runs });
     else process.exitCode = await runAll(ensembleSearch(changes), { ...options, runs });
   });
@@ -105,6 +115,15 @@ async function showDefect(defect: EnsembleDefect): Promise<number> {
   if (run) await reportViolation(ensembleSearch(undefined, defect.roles), run);
   else console.log('No run violated an invariant, so the defect was not reproduced.');
   return run ? 0 : 1;
+}
+
+/** @returns the exit code */
+async function sweep(options: Options): Promise<number> {
+  const plans = await createSweepPlans();
+  const { seed, runs } = options;
+  if (!plans[seed - 1]) program.error(`error: with --sweep, --seed must be between 1 and ${plans.length}`);
+  const search = { ...ensembleSearch(), run: (number: number) => runEnsemblePlan(plans[number - 1] as EnsemblePlan) };
+  return runAll(search, { ...options, runs: Math.min(runs, plans.length - seed + 1) });
 }
 
 function ensembleSearch(changes?: boolean, roles?: EnsembleDefect['roles']): Search<EnsembleFaultRun> {
@@ -146,6 +165,7 @@ async function runAll<Run extends Verdict>(
     const run = await search.run(seed + count);
     progress.clear();
     if (run.violation && !keepGoing) {
+      print(`Seed ${seed + count} fails.`);
       await reportViolation(search, run);
       return 1;
     }

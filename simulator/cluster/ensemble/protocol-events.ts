@@ -37,7 +37,10 @@ export const PROTOCOL_EVENTS = [
   'a client closes its session',
 ] as const;
 
-export type ProtocolEvent = (typeof PROTOCOL_EVENTS)[number];
+/** The sweep's trigger: a server completes an fsync, or sends to another server. */
+export const IO_STEP = 'an I/O step';
+
+export type ProtocolEvent = (typeof PROTOCOL_EVENTS)[number] | typeof IO_STEP;
 
 export interface Trigger {
   readonly event: ProtocolEvent;
@@ -71,6 +74,12 @@ const EVENTS_BY_NEW_FILE: readonly (readonly [string, ProtocolEvent])[] = [
 ];
 
 const numberOf = (machine: string): number => Number(machine.replace(/^\D+/, ''));
+
+export function occurrenceOfIo(event: SimulationEvent): Occurrence | null {
+  if (event.kind === 'sync') return { event: IO_STEP, server: numberOf(event.machine) };
+  const isBetweenServers = event.kind === 'send' && event.from.startsWith('zoo') && event.to.startsWith('zoo');
+  return isBetweenServers ? { event: IO_STEP, server: numberOf(event.from) } : null;
+}
 
 export function occurrenceOnDisk(event: SimulationEvent): Occurrence | null {
   if (event.kind !== 'rename' && event.kind !== 'create') return null;

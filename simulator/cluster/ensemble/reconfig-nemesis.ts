@@ -4,7 +4,7 @@
  */
 import { KeeperException } from '#06-network-protocol/error-codes.js';
 import { formatQuorumServer, type PeerRole, type QuorumServer } from '#14-leader-election/servers/quorum-server.js';
-import type { Feature } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import type { EnsemblePlan, Feature } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { randomWeights } from '#simulator/cluster/ensemble/ensemble-setup.js';
 import {
   ConnectError,
@@ -58,6 +58,16 @@ export class ReconfigNemesis {
       }
       await client?.close();
     }
+  }
+
+  /** Requests exactly these changes, from one server. */
+  async runScript(changes: NonNullable<EnsemblePlan['reconfigs']>, to: number): Promise<void> {
+    const { simulation } = this.zoo;
+    const client = await this.zoo.connect(ReconfigNemesis.machine, { to, retryDelayMs: 20 });
+    // The leader then has old confirmations, on which it must not rely later.
+    await client.sync('/');
+    for (const { atMs, ...change } of changes)
+      simulation.schedule(Math.max(0, atMs - simulation.nowMs), () => this.change(client, change));
   }
 
   private async connect(): Promise<ZooKeeper | null> {

@@ -11,6 +11,7 @@ import type { ConnectRequest, ConnectResponse, ReplyHeader, RequestHeader } from
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import { Xid } from '#06-network-protocol/xids.js';
 import type { CommittedHistory } from '#simulator/checkers/committed-history.js';
 import type { ReportViolation } from '#simulator/checkers/zab-checker.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
@@ -69,7 +70,9 @@ export class ReplyChecker {
     if (session === undefined) return;
     const reply = (): string => `${server} answers xid ${xid} of session 0x${hex(session)} at 0x${hex(zxid)}`;
     const close = this.history.closes.get(session);
-    if (close && zxid >= close.zxid && xid !== close.cxid) this.fail('closed-sessions-are-not-served', reply());
+    // A ping can wait behind the client's own close, and is answered with it.
+    const isClosing = xid === close?.cxid || (xid === Xid.ping && zxid === close?.zxid && close.cxid > 0);
+    if (close && zxid >= close.zxid && !isClosing) this.fail('closed-sessions-are-not-served', reply());
     const committed = this.syncs.get(`${connection} ${xid}`) ?? zxid;
     if (zxid < committed) this.fail('a-sync-follows-every-earlier-commit', `${reply()}, without 0x${hex(committed)}`);
   }

@@ -148,6 +148,17 @@ export class SimulatedMember {
     this.machine.kill();
   }
 
+  /** Ends the server's role, if it has one, and skips the election in favor of any other voter. */
+  mislead(leaderId: ServerId): void {
+    this.machine.world.clock.schedule(0, () => {
+      const { peer, leader } = this;
+      if (!peer || leader === null || leader === leaderId || peer.membership.weightOf(leaderId) === 0) return;
+      peer.member.designateLeader(leaderId);
+      // Only the main loop knows the running role.
+      Reflect.get(peer, 'stateMachine' as string).role?.stop();
+    });
+  }
+
   /** Shuts the server down gracefully. */
   async stop(): Promise<void> {
     const { process } = this;

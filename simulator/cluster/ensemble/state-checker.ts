@@ -9,14 +9,16 @@
  * - `no-snapshot-is-ahead-of-the-log`: the disk holds its transactions before it gets its name.
  * - `no-client-sees-part-of-a-multi`, in read-only mode either, and `digests-match`.
  * - `weightless-servers-do-not-lead`.
- * - `deposed-leaders-answer-no-sync`. A client rarely asks in time, so the checker does, once there is a new leader.
  * - `configurations-are-committed-jointly`: a server activates a configuration only once a quorum of it, and a quorum of
  *   the one before it, have saved it.
  * - `configurations-form-one-chain`: no server activates a configuration that the others have skipped.
  * - `reconfigs-overtake-no-write`: the transaction before a reconfig is committed when the reconfig takes effect.
- * - Those of `RecoveryChecker`, `TxnChecker` and `ReplyChecker`.
+ * - `no-configuration-is-skipped`: a member that holds a pending proposal has activated the configuration before it.
+ * - `discarded-reconfigs-stay-discarded`: no server holds a proposal that a later epoch in its history has left out.
+ * - Those of `LeaderChecker`, `RecoveryChecker`, `TxnChecker` and `ReplyChecker`.
  */
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
+import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
@@ -28,6 +30,7 @@ import { FuzzyView } from '#32-storage/tree-view.js';
 import { CommittedHistory } from '#simulator/checkers/committed-history.js';
 import type { ReportViolation, Violation, ZabChecker } from '#simulator/checkers/zab-checker.js';
 import { DurableState } from '#simulator/cluster/ensemble/durable-state.js';
+import { LeaderChecker } from '#simulator/cluster/ensemble/leader-checker.js';
 import { RecoveryChecker } from '#simulator/cluster/ensemble/recovery-checker.js';
 import { ReplyChecker } from '#simulator/cluster/ensemble/reply-checker.js';
 import type { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -48,6 +51,7 @@ export class StateChecker {
   };
   private readonly zoo: SimulatedEnsemble;
   private readonly checker: ZabChecker;
+  private readonly leaders: LeaderChecker;
   private readonly disks: ReadonlyMap<ServerId, DurableState>;
   /** Of each server that leads. */
   private readonly broadcasts = new Map<ServerId, LeaderBroadcast>();
@@ -66,10 +70,12 @@ export class StateChecker {
     this.recoveries = new Map(
       zoo.members.map((each) => [each, new RecoveryChecker(each, zoo.simulation.seed, this.fail)]),
     );
+    this.leaders = new LeaderChecker(zoo, (holds) => this.serversWhere(holds), this.fail);
     const txns = new TxnChecker(this.fail);
     for (const [member, recovery] of this.recoveries) {
       member.startListeners.push((database) => {
         recovery.onStart(database);
+        if (member.peer) this.leaders.watch(member.peer);
         intercept(database, 'apply', (apply, transaction) => {
           txns.beforeApply(database, transaction);
           return apply();
@@ -97,11 +103,7 @@ export class StateChecker {
   }
 
   onBroadcastStart(id: ServerId, broadcast: LeaderBroadcast): void {
-    const epochOfServer = (each: ServerId): bigint => this.zoo.member(each).peer?.epochs.current ?? 0n;
-    for (const [other, { server }] of this.broadcasts) {
-      if (epochOfServer(other) < epochOfServer(id))
-        server.readBarrier(() => this.fail('deposed-leaders-answer-no-sync', `server ${other} has answered one`));
-    }
+    this.leaders.onBroadcastStart(id, this.broadcasts);
     this.broadcasts.set(id, broadcast);
     if (!this.zoo.configuration.peer.reconfigEnabled && this.zoo.verifier.weightOf(id) === 0)
       this.fail('weightless-servers-do-not-lead', `server ${id} leads`);
@@ -115,6 +117,7 @@ export class StateChecker {
       if (server) this.checkTree(id, server.database);
       if (peer?.state !== 'leading' || peer.stepDown.hasStoppedLeading) this.broadcasts.delete(id);
     }
+    for (const { peer, isStarted } of this.zoo.members) if (peer && isStarted) this.checkProposal(peer);
     this.checkCommits();
     for (const [leader, { server, learners }] of this.broadcasts) {
       const { syncedIds } = learners;
@@ -204,6 +207,18 @@ export class StateChecker {
       );
     this.configurations.push(configuration);
     this.checkedZxid = null;
+  }
+
+  private checkProposal({ id, membership: { committed, proposed }, database }: QuorumPeer): void {
+    const latest = this.latestConfiguration;
+    if (proposed === null || proposed.version <= latest.version) return;
+    const details = `server ${id} holds proposal 0x${hex(proposed.version)}`;
+    // A new server saves no configuration that omits it.
+    if (!committed.equals(latest) && latest.allMembers.has(id))
+      this.fail('no-configuration-is-skipped', `${details} without 0x${hex(latest.version)}`);
+    const { lastAppendedZxid } = database;
+    if (epochOf(lastAppendedZxid) > epochOf(zxid(proposed.version)) && this.checker.history.has(lastAppendedZxid))
+      this.fail('discarded-reconfigs-stay-discarded', `${details}, although it has 0x${hex(lastAppendedZxid)}`);
   }
 
   private get latestConfiguration(): QuorumVerifier {

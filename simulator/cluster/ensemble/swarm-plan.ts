@@ -28,6 +28,7 @@ const FAULT_GROUPS: readonly (readonly FaultKind[])[] = [
   FAULT_KINDS,
   ['crash', 'crash the leader', 'silent crash', 'power loss', 'interrupted start'],
   ['stalled connections', 'half-open connections', 'isolate the leader', 'deserted leader', 'one-way partition'],
+  ['wrong leader', 'freeze'],
   ['kill', 'kill at a disk step', 'crash at a disk step', 'rotten byte', 'clock jump'],
   ['stalled disk', 'other disks stalled', 'slow disk', 'wiped disk'],
   ['fsync error', 'write error', 'directory fsync error', 'metadata error', 'full disk'],
@@ -46,6 +47,7 @@ const FAULT_GROUPS: readonly (readonly FaultKind[])[] = [
 const ENSEMBLE_FAULTS: readonly FaultKind[] = [
   ...FAULT_KINDS.filter((kind) => !['crash', 'freeze', 'reset', 'clock jump'].includes(kind)),
   'deserted leader',
+  'wrong leader',
   'other disks stalled',
   'wiped disk',
 ];

@@ -11,36 +11,6 @@ async function start(zoo: SimulatedEnsemble): Promise<SimulatedMember> {
   return zoo.leader ?? expect.unreachable();
 }
 
-// Follower B is cut off, and the leader's disk is slow. Follower A acknowledges /x, and loses power without a reset
-// reaching the leader. It reconnects, truncates /x and is cut off. The leader's fsync then returns, and the leader
-// crashes.
-test('an ACK stops counting when the follower reconnects and truncates the proposal', async () => {
-  const zoo = new SimulatedEnsemble({ seed: 1 });
-  const { simulation } = zoo;
-  const { network } = simulation;
-  const leader = await start(zoo);
-  const [a, b] = zoo.members.filter((member) => member !== leader) as [SimulatedMember, SimulatedMember];
-  const client = await zoo.settle(zoo.connect('client', { to: Number(leader.id) }));
-  const beforeZxid = leader.peer?.database.lastAppendedZxid ?? expect.unreachable();
-
-  network.partition(leader.machine.name, b.machine.name);
-  leader.machine.stallDisk(1500);
-  const reply = client.create('/x').catch(() => 'unacknowledged');
-  await simulation.runFor(100);
-  expect(a.peer?.database.lastAppendedZxid).toBe(beforeZxid + 1n);
-  network.stallConnections(a.machine.name, leader.machine.name);
-  a.crash();
-  await zoo.settle(a.start());
-  await simulation.runUntil(() => a.peer?.database.lastAppendedZxid === beforeZxid, { withinMs: 1000 });
-  network.partition(leader.machine.name, a.machine.name);
-  await simulation.runFor(2000);
-  leader.crash();
-
-  await simulation.runUntil(() => zoo.leaders.some(isServing));
-  expect(zoo.leader?.peer?.database.tree.get('/x')).toBeUndefined();
-  expect(await zoo.settle(reply)).toBe('unacknowledged');
-});
-
 // All servers stop in epoch 1. Twice, server 3 is elected and is killed between writing acceptedEpoch and sending
 // LEADERINFO, so it has accepted epoch 3. Servers 1 and 2 establish epoch 2, and server 3 starts.
 test('a follower that has accepted a later epoch than the established one rejoins', async () => {

@@ -1,0 +1,43 @@
+import { expect, test } from 'vitest';
+import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
+import { basePlanOf, createSweepPlans } from '#simulator/cluster/ensemble/sweep.js';
+import { SWEEP_SCHEDULES } from '#simulator/cluster/ensemble/sweep-schedules.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
+
+const RUNS_IN_CI = 250;
+/** Each part must end within the time limit of one test. */
+const PARTS = isExhaustive ? 8 : 1;
+
+/** What a server logs within the window. A change to the servers can shift that moment. */
+const SUBJECTS = {
+  DIFF: /follower 1: sending [1-9]\d* transactions/,
+  TRUNC: /follower 1: sending TRUNC/,
+  SNAP: /follower 1: sending a snapshot/,
+  'rival prospective leaders': /stopped following: server 1 closed/,
+  'a deposed leader with clients': /follower 3: sending TRUNC/,
+  'an idle deposed leader, to which a follower returns': /server 1 has accepted epoch 2/,
+  'a pending reconfig': /activated a new configuration, with server 3/,
+  'a discarded reconfig, and a SNAP': /follower 3: sending a snapshot/,
+  'a discarded reconfig, and a DIFF in several parts': /follower 3: sending [1-9]\d* transactions/,
+  "the leader's removal": /as the leader, in epoch 2/,
+  "the leader's new port": /activated a new configuration, with server 1/,
+};
+
+test.each(SWEEP_SCHEDULES)('the window of $name contains its subject', async (schedule) => {
+  const [startMs, endMs] = schedule.windowMs;
+  const { zoo } = await runEnsemblePlan(basePlanOf(schedule));
+  const entries = zoo.members.flatMap(({ machine }) => machine.logEntries);
+  const messages = entries.filter(({ atMs }) => atMs >= startMs && atMs < endMs).map(({ message }) => message);
+  expect(messages.join('\n')).toMatch(SUBJECTS[schedule.name as keyof typeof SUBJECTS] ?? expect.unreachable());
+});
+
+test.each([...Array(PARTS).keys()])('every invariant holds with a fault at any I/O step (part %i)', async (part) => {
+  const plans = (await createSweepPlans()).slice(0, isExhaustive ? undefined : RUNS_IN_CI);
+  for (const [index, plan] of plans.entries()) {
+    if (index % PARTS !== part) continue;
+    const { violation, faults } = await runEnsemblePlan(plan);
+    const command = `npm run sim -- --sweep --seed ${index + 1}`;
+    expect(violation, command).toBeNull();
+    expect(faults.triggeredCount, command).toBeGreaterThanOrEqual(plan.faults.at(-1)?.trigger ? 1 : 0);
+  }
+});
