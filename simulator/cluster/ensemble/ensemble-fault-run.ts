@@ -53,7 +53,7 @@ export type RolesFactory = (peer: Pick<QuorumPeer, 'member'>) => Roles;
 
 /** A healthy ensemble recovers within this time. */
 const RECOVERY_LIMIT_MS = 120_000;
-/** After the last stall has ended, the timeouts that it caused have expired within this time. */
+/** After the last stall or reset, the timeouts that it caused have expired within this time. */
 const SETTLING_MS = 3000;
 /** Less than `initLimit`, for which a leader without a quorum would wait. */
 const MAX_OUTAGE_MS = 3000;
@@ -176,7 +176,8 @@ export class EnsembleFaultRun {
     const staysCalm = !this.has('zxid rollover') && !this.has('throttled requests');
     if (stateChecker && this.violation === null && staysCalm && !plan.isShort) {
       Object.assign(simulation.network.conditions, { resetProbability: 0, refuseProbability: 0, slowProbability: 0 });
-      await simulation.run({ until: hasViolation, untilMs: plan.durationMs + MAX_STALL_MS + SETTLING_MS });
+      const lastFaultMs = Math.max(plan.durationMs + MAX_STALL_MS, simulation.nowMs);
+      await simulation.run({ until: hasViolation, untilMs: lastFaultMs + SETTLING_MS });
       await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
       this.violation =
         findViolation() ?? this.checkFinalState(isDone()) ?? (await checkCalmPeriod(zoo)) ?? findViolation();

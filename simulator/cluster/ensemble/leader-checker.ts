@@ -2,7 +2,9 @@
  * Checks the steps by which a leader takes over, and what its predecessors may still do:
  *
  * - `one-discovery-per-epoch`: of the prospective leaders that propose an epoch, at most one completes discovery.
- * - `a-quorum-of-disks-holds-the-epoch`: as accepted when discovery ends, and as current when the broadcast starts.
+ * - `a-quorum-of-disks-holds-the-epoch`: when discovery ends, as accepted by servers that are in no later epoch than the
+ *   leader, and as current when the broadcast starts.
+ * - `learners-keep-their-promise`: they synchronize only in their accepted epoch, with the server that has won it.
  * - `deposed-leaders-answer-no-sync` and `deposed-leaders-resume-no-session`. A client rarely asks in time, so the
  *   checker does, once there is a new leader.
  */
@@ -16,7 +18,8 @@ import type { DurableState } from '#simulator/cluster/ensemble/durable-state.js'
 import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { intercept } from '#simulator/cluster/ensemble/with-overrides.js';
 
-type DiskQuery = (holds: (disk: DurableState) => boolean) => Set<ServerId>;
+type DiskTest = (disk: DurableState) => boolean;
+type DiskQuery = (holds: DiskTest) => Set<ServerId>;
 
 export class LeaderChecker {
   private readonly zoo: SimulatedEnsemble;
@@ -30,25 +33,35 @@ export class LeaderChecker {
     this.fail = fail;
   }
 
-  /** A leader sets its current epoch at the end of discovery. */
   watch(peer: QuorumPeer): void {
-    intercept(peer.epochs, 'setCurrent', (setCurrent, epoch) => {
-      if (peer.state === 'leading') this.onDiscoveryEnd(peer.id, epoch);
+    const { id, epochs } = peer;
+    const breach = (epoch: bigint): void =>
+      this.fail('learners-keep-their-promise', `server ${id} joins epoch ${epoch}`);
+    intercept(epochs, 'prepareCurrent', (prepareCurrent, epoch) => {
+      if (epoch !== epochs.accepted) breach(epoch);
+      prepareCurrent();
+    });
+    intercept(epochs, 'setCurrent', (setCurrent, epoch) => {
+      const isWon = this.leadersByEpoch.get(epoch) === peer.currentVote?.leader;
+      if (peer.state === 'following' && epoch === epochs.accepted && !isWon) breach(epoch);
+      if (peer.state === 'leading') this.onDiscoveryEnd(id, epoch, epochs.current);
       setCurrent();
     });
   }
 
-  private onDiscoveryEnd(id: ServerId, epoch: bigint): void {
+  private onDiscoveryEnd(id: ServerId, epoch: bigint, previousEpoch: bigint): void {
     const rival = this.leadersByEpoch.get(epoch);
     if (rival !== undefined) this.fail('one-discovery-per-epoch', `servers ${rival} and ${id} claim epoch ${epoch}`);
     this.leadersByEpoch.set(epoch, id);
-    this.checkDisks(id, 'acceptedEpoch', epoch);
+    const hasPromised: DiskTest = ({ acceptedEpoch, currentEpoch }) =>
+      acceptedEpoch > epoch || (acceptedEpoch === epoch && currentEpoch <= previousEpoch);
+    this.checkDisks(id, `claims epoch ${epoch}`, hasPromised);
   }
 
   /** @param others the servers that still act as leaders */
   onBroadcastStart(id: ServerId, others: ReadonlyMap<ServerId, LeaderBroadcast>): void {
     const epochOf = (each: ServerId): bigint => this.zoo.member(each).peer?.epochs.current ?? 0n;
-    this.checkDisks(id, 'currentEpoch', epochOf(id));
+    this.checkDisks(id, `broadcasts in epoch ${epochOf(id)}`, (disk) => disk.currentEpoch >= epochOf(id));
     for (const [other, { server }] of others) {
       if (epochOf(other) >= epochOf(id)) continue;
       const details = `server ${other} has answered after server ${id} took over`;
@@ -60,11 +73,10 @@ export class LeaderChecker {
     }
   }
 
-  private checkDisks(id: ServerId, file: 'acceptedEpoch' | 'currentEpoch', epoch: bigint): void {
-    const holders = this.serversWhere((disk) => disk[file] >= epoch);
+  private checkDisks(id: ServerId, step: string, holds: DiskTest): void {
+    const holders = this.serversWhere(holds);
     const { peer } = this.zoo.member(id);
     if (peer === null || this.zoo.isQuorum(peer.membership.committed, holders)) return;
-    const details = `server ${id} relies on ${file} ${epoch}, which only {${[...holders].join(', ')}} have saved`;
-    this.fail('a-quorum-of-disks-holds-the-epoch', details);
+    this.fail('a-quorum-of-disks-holds-the-epoch', `server ${id} ${step} with only {${[...holders].join(', ')}}`);
   }
 }

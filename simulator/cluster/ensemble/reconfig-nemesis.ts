@@ -60,14 +60,17 @@ export class ReconfigNemesis {
     }
   }
 
-  /** Requests exactly these changes, from one server. */
+  /** Requests exactly these changes from one server, and writes after each, which a departing leader may still propose. */
   async runScript(changes: NonNullable<EnsemblePlan['reconfigs']>, to: number): Promise<void> {
     const { simulation } = this.zoo;
     const client = await this.zoo.connect(ReconfigNemesis.machine, { to, retryDelayMs: 20 });
     // The leader then has old confirmations, on which it must not rely later.
     await client.sync('/');
-    for (const { atMs, ...change } of changes)
-      simulation.schedule(Math.max(0, atMs - simulation.nowMs), () => this.change(client, change));
+    for (const { atMs, ...change } of changes) {
+      await this.pause(Math.max(0, atMs - simulation.nowMs));
+      await client.reconfigure(change);
+      await client.setData('/', `changed at ${atMs}`);
+    }
   }
 
   private async connect(): Promise<ZooKeeper | null> {
@@ -117,10 +120,8 @@ export class ReconfigNemesis {
     return changes ? line.replace(`:${QUORUM_PORT}:`, `:${QUORUM_PORT + 1}:`) : line;
   }
 
-  private pause(): Promise<void> {
-    return new Promise((resolve) => {
-      this.zoo.simulation.schedule(this.random.integer(MAX_PAUSE_MS), resolve);
-    });
+  private pause(durationMs = this.random.integer(MAX_PAUSE_MS)): Promise<void> {
+    return new Promise((resolve) => this.zoo.simulation.schedule(durationMs, resolve));
   }
 }
 

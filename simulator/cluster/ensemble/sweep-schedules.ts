@@ -8,7 +8,7 @@ export interface SweepSchedule extends Partial<EnsemblePlan> {
   readonly windowMs: readonly [number, number];
 }
 
-type Kind = 'crash' | 'kill' | 'isolate' | 'other disks stalled';
+type Kind = 'crash' | 'kill' | 'freeze' | 'isolate' | 'other disks stalled';
 
 function fault(kind: Kind, server: number, forMs: number, atMs = 300): EnsembleFault {
   return { kind, server, atMs, forMs };
@@ -25,6 +25,13 @@ function follow(server: number, rival: number, atMs: number): EnsembleFault {
 
 const ISOLATION = fault('isolate', 3, 170);
 const TAKEOVER = [follow(1, 2, 350), follow(3, 2, 500)];
+/** Server 3 turns to 2 before the LEADERINFO of 1 arrives, so both choose the same epoch. */
+const RIVALS = [
+  follow(3, 1, 300),
+  follow(2, 2, 300),
+  when('acceptedEpoch is replaced', fault('isolate', 1, 150)),
+  follow(3, 2, 450),
+];
 const UNSENT_RECONFIG = when('a leader proposes a reconfig', ISOLATION);
 
 export const SWEEP_SCHEDULES: readonly SweepSchedule[] = [
@@ -40,15 +47,13 @@ export const SWEEP_SCHEDULES: readonly SweepSchedule[] = [
     name: 'rival prospective leaders',
     windowMs: [600, 1100],
     clients: 0,
-    // Server 3 turns to 2 before the LEADERINFO of 1 arrives, so both choose the same epoch. It then promises it to both.
-    faults: [
-      follow(3, 1, 300),
-      follow(2, 2, 300),
-      when('acceptedEpoch is replaced', fault('isolate', 1, 150)),
-      follow(3, 2, 450),
-      when('a learner begins to synchronize', follow(3, 1, 450), 1),
-      follow(1, 2, 900),
-    ],
+    faults: [...RIVALS, when('a learner begins to synchronize', follow(3, 1, 450), 1), follow(1, 2, 900)],
+  },
+  {
+    name: 'a prospective leader that a later epoch has overtaken',
+    windowMs: [1200, 1400],
+    clients: 0,
+    faults: [...RIVALS, follow(2, 3, 1200), follow(2, 1, 1250)],
   },
   {
     name: 'a deposed leader with clients',
@@ -85,7 +90,13 @@ export const SWEEP_SCHEDULES: readonly SweepSchedule[] = [
     reconfigs: [{ atMs: 300, leaving: ['1'] }],
     faults: [UNSENT_RECONFIG, when('a proposed configuration is saved', fault('kill', 3, 200)), follow(1, 2, 350)],
   },
-  { name: "the leader's removal", windowMs: [300, 380], clients: 3, reconfigs: [{ atMs: 300, leaving: ['3'] }] },
+  {
+    name: "the leader's removal",
+    windowMs: [300, 380],
+    clients: 3,
+    reconfigs: [{ atMs: 300, leaving: ['3'] }],
+    faults: [fault('freeze', 1, 30, 313)],
+  },
   {
     name: "the leader's new port",
     windowMs: [300, 320],

@@ -14,6 +14,7 @@ const SUBJECTS = {
   TRUNC: /follower 1: sending TRUNC/,
   SNAP: /follower 1: sending a snapshot/,
   'rival prospective leaders': /stopped following: server 1 closed/,
+  'a prospective leader that a later epoch has overtaken': /has already accepted epoch 3/,
   'a deposed leader with clients': /follower 3: sending TRUNC/,
   'an idle deposed leader, to which a follower returns': /server 1 has accepted epoch 2/,
   'a pending reconfig': /activated a new configuration, with server 3/,
