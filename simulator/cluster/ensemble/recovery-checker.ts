@@ -82,7 +82,7 @@ export class RecoveryChecker {
     const { scratch, member } = this;
     this.count++;
     scratch.disk.namespace = member.machine.disk.namespace.clone();
-    const isRotten = scratch.disk.rottenFiles.length > 0;
+    const wasRotten = scratch.disk.rottenFiles.length > 0;
     const isKilledFirst = scratch.disk.random.withProbability(1 / 2);
     const when = isKilledFirst ? 'a kill now and a power loss during its recovery' : 'a power loss now';
     try {
@@ -94,6 +94,8 @@ export class RecoveryChecker {
       if (recovered.digestMismatches > 0)
         this.fail('recovery-gives-a-real-tree', `after ${when}, server ${member.id} replays to a wrong digest`);
     } catch (error) {
+      // A power loss can bring back a rotten file that had been replaced.
+      const isRotten = wasRotten || scratch.disk.rottenFiles.length > 0;
       if (isRotten && (error instanceof TxnLogError || error instanceof RecoveryError)) return;
       if (error instanceof TxnLogError && error.message.includes('a valid entry follows')) return;
       this.fail('only-a-damaged-disk-prevents-recovery', `after ${when}, server ${member.id} reports ${error}`);
