@@ -228,6 +228,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
       if (!isOpen) cnxn.sendSessionExpired();
       else if (session.isClosing) cnxn.close();
       else {
+        // The leader's notice of this very move has made all the session's connections stale.
         this.throttler.onSessionMoved(session, cnxn);
         this.cnxns.addSession(session, cnxn);
         cnxn.finishSessionInit(session);

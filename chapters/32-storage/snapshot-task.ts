@@ -95,10 +95,8 @@ async function writeSnapshot(
     const writer = new SnapshotWriter();
     writer.writeHeader(sessionTimeoutsMs, view.acls);
     opened = await disk.openAsync(path, 'create');
-    const file = new SnapshotFile(
-      opened,
-      settings.throttle ? threshold(THROTTLED_FSYNC_INTERVAL_BYTES) : threshold(FSYNC_INTERVAL_BYTES),
-    );
+    const fsyncIntervalBytes = settings.throttle ? THROTTLED_FSYNC_INTERVAL_BYTES : FSYNC_INTERVAL_BYTES;
+    const file = new SnapshotFile(opened, threshold(fsyncIntervalBytes));
     const compress = createCompressor(settings.compression ?? 'none', disk);
     while (writeSlice(writer, view)) {
       const drained = writer.drain();

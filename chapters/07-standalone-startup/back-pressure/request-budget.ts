@@ -42,8 +42,8 @@ export class RequestBudget {
   }
 
   admits(sender: RequestSender, frameBytes: number): boolean {
-    const roomBytes =
-      threshold(this.isLogBehind ? CATCH_UP_BUDGET_BYTES : REQUEST_BUDGET_BYTES) - this.inProcess.sizeBytes;
+    const budgetBytes = threshold(this.isLogBehind ? CATCH_UP_BUDGET_BYTES : REQUEST_BUDGET_BYTES);
+    const roomBytes = budgetBytes - this.inProcess.sizeBytes;
     if (frameBytes <= threshold(MAX_SMALL_REQUEST_BYTES)) return roomBytes > 0 || sender.outstanding === 0;
     if (roomBytes - this.unloggedBytes > (this.reservations.has(sender) ? 0 : this.reservedBytes)) return true;
     this.hasRefused = true;

@@ -106,11 +106,8 @@ export class LearnerThrottle<L extends ThrottledLearner> {
   }
 
   private get isFull(): boolean {
-    if (this.backlog.events.isBehind) return true;
-    return (
-      this.backlog.forwardedBytes >=
-      threshold(this.backlog.isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES)
-    );
+    const { events, forwardedBytes, isLogBehind } = this.backlog;
+    return events.isBehind || forwardedBytes >= threshold(isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES);
   }
 
   private mustWait(learner: L, { type }: LearnerPacket): boolean {

@@ -2,8 +2,8 @@
  * Zoowalk only. The leader rejects a write that does not come from its session's owner, but it sees an observer master
  * and all its observers as one owner. So the master remembers through which of them each session was last resumed.
  *
- * It then has the session's other connections closed, and makes the writes fail that were already on their way. Apache's
- * observers keep those connections open. Their later writes pass, as they do with Apache's master.
+ * A PING makes the other observers close the session's connection. Until one of them has echoed a later PING, its writes
+ * are late, and must fail. Apache's observers keep the connection open, and their writes pass after that echo.
  */
 import { Buffer } from 'node:buffer';
 import { NO_ZXID, type SessionId, type Zxid } from '#06-network-protocol/ids.js';

@@ -67,7 +67,7 @@ export class PacketQueue {
     if (this.tail.position === 0) return;
     const bytes = this.tail.bytes();
     // An archive grows by doubling, and the limits on a backlog do not count the unused part.
-    const isOversized = this.tail.capacityBytes - bytes.length > threshold(CHUNK_BYTES) / 16;
+    const isOversized = this.tail.capacityBytes - bytes.length > CHUNK_BYTES / 16;
     this.pushChunk({ bytes: isOversized ? Buffer.from(bytes) : bytes, packets: this.tailPackets });
     this.tailPackets = 0;
     this.tail = new BinaryOutputArchive(INITIAL_TAIL_BYTES);
