@@ -3,7 +3,7 @@
  * clients, and creates ephemeral nodes. It checks nothing itself; `checkSessions` verifies the replies afterward.
  */
 import type { Random } from '#00-introduction/world.js';
-import { KeeperException } from '#06-network-protocol/error-codes.js';
+import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ConnectOptions } from '#10-client-cnxn/api/connect.js';
 import { deferred } from '#runtime/deferred.js';
@@ -128,8 +128,7 @@ export class ClientWorkload {
       await new Promise<void>((resolve) => this.zoo.simulation.schedule(pauseMs, resolve));
     }
     if (this.profile.keepsWatch) await ignoreClientErrors(zooKeeper.setData(watched, this.nextValue()));
-    const reads = REGISTERS.map((register) => zooKeeper.getData(register));
-    return (await ignoreClientErrors(Promise.all([zooKeeper.sync(), ...reads]))) !== null;
+    return (await ignoreClientErrors(readRegisters(zooKeeper))) !== null;
   }
 
   private async watch(zooKeeper: ZooKeeper, path: string): Promise<void> {
@@ -167,6 +166,14 @@ export class ClientWorkload {
         return zooKeeper.setData(register, this.nextValue());
     }
   }
+}
+
+/** Retries throttled reads, because the writes of a new session would get the other clients throttled in turn. */
+function readRegisters(zooKeeper: ZooKeeper): Promise<unknown> {
+  const reads = REGISTERS.map((register) => zooKeeper.getData(register));
+  return Promise.all([zooKeeper.sync(), ...reads]).catch((error: KeeperException) =>
+    error.code === ErrorCode.ThrottledOp ? readRegisters(zooKeeper) : Promise.reject(error),
+  );
 }
 
 const isSessionEnded = ({ state }: ZooKeeper): boolean => state === 'Expired' || state === 'Closed';

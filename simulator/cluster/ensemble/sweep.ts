@@ -1,5 +1,5 @@
 /**
- * The sweep: short schedules around a change of leader, each repeated with one more fault at every I/O step. Such a
+ * The sweep: short schedules around a leader change, each repeated with one more fault at every I/O step. Such a
  * change takes milliseconds, so the random search seldom hits the same one twice.
  */
 import { createServerRoles } from '#08-cluster-startup/quorum-peer.js';

@@ -289,7 +289,7 @@ test.each(['SNAP', 'DIFF', "DIFF by a leader that checks nothing, like Apache's,
   },
 );
 
-// Only leader 3 logs a reconfig that adds server 4. The others go on without it, and are electing again when 3 returns.
+// Only leader 3 logs a reconfig that adds server 4. The others continue without it, and are electing again when 3 returns.
 test('a server without a vote does not pick up a discarded reconfig in an election', async () => {
   const { zoo, operator } = await start({ newServers: 1 });
   const { simulation } = zoo;
