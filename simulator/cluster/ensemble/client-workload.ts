@@ -124,11 +124,23 @@ export class ClientWorkload {
       if (this.profile.closesSessions && this.random.integer(4) === 0) replies.push(zooKeeper.close());
       await Promise.all(replies.map(ignoreClientErrors));
       if (isSessionEnded(zooKeeper)) return false;
-      const pauseMs = this.random.integer(this.profile.maxPauseMs / (this.sendTreeRequest ? 4 : 1));
-      await new Promise<void>((resolve) => this.zoo.simulation.schedule(pauseMs, resolve));
+      await this.pause();
     }
     if (this.profile.keepsWatch) await ignoreClientErrors(zooKeeper.setData(watched, this.nextValue()));
-    return (await ignoreClientErrors(readRegisters(zooKeeper))) !== null;
+    return (await ignoreClientErrors(this.readRegisters(zooKeeper))) !== null;
+  }
+
+  /** Retries throttled reads after a pause. Clients that started over at once would keep throttling one another. */
+  private readRegisters(zooKeeper: ZooKeeper): Promise<unknown> {
+    const reads = REGISTERS.map((register) => zooKeeper.getData(register));
+    return Promise.all([zooKeeper.sync(), ...reads]).catch((error: KeeperException) => {
+      if (error.code !== ErrorCode.ThrottledOp) throw error;
+      return this.pause(10 * this.profile.maxPauseMs).then(() => this.readRegisters(zooKeeper));
+    });
+  }
+
+  private pause(maxMs = this.profile.maxPauseMs / (this.sendTreeRequest ? 4 : 1)): Promise<void> {
+    return new Promise((resolve) => this.zoo.simulation.schedule(this.random.integer(maxMs), resolve));
   }
 
   private async watch(zooKeeper: ZooKeeper, path: string): Promise<void> {
@@ -166,14 +178,6 @@ export class ClientWorkload {
         return zooKeeper.setData(register, this.nextValue());
     }
   }
-}
-
-/** Retries throttled reads, because the writes of a new session would get the other clients throttled in turn. */
-function readRegisters(zooKeeper: ZooKeeper): Promise<unknown> {
-  const reads = REGISTERS.map((register) => zooKeeper.getData(register));
-  return Promise.all([zooKeeper.sync(), ...reads]).catch((error: KeeperException) =>
-    error.code === ErrorCode.ThrottledOp ? readRegisters(zooKeeper) : Promise.reject(error),
-  );
 }
 
 const isSessionEnded = ({ state }: ZooKeeper): boolean => state === 'Expired' || state === 'Closed';

@@ -92,7 +92,7 @@ export const SWEEP_SCHEDULES: readonly SweepSchedule[] = [
   },
   {
     name: "the leader's removal",
-    windowMs: [300, 380],
+    windowMs: [300, 410],
     clients: 3,
     reconfigs: [{ atMs: 300, leaving: ['3'] }],
     faults: [fault('freeze', 1, 30, 313)],
