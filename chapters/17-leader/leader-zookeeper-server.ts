@@ -9,7 +9,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import { invariant } from '#00-introduction/invariant.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
+import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
@@ -183,7 +183,8 @@ export class LeaderZooKeeperServer {
   private startReadBarrier(callback: () => void): void {
     // A write that got no zxid never commits, and nothing may overtake it.
     if (this.isOutOfZxids) return;
-    const { tree, lastAppendedZxid: barrierZxid } = this.dependencies.member.database;
+    const { tree, lastAppendedZxid } = this.dependencies.member.database;
+    const barrierZxid = lastAppendedZxid > epochZxid(this.dependencies.epoch) ? lastAppendedZxid : NO_ZXID;
     this.proposals.readBarrier(() => {
       invariant('sync-is-answered-after-all-earlier-commits', tree.lastProcessedZxid >= barrierZxid);
       callback();

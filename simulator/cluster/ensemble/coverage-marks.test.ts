@@ -2,16 +2,28 @@ import { expect, test } from 'vitest';
 import { COVERAGE_MARKS, countCoverageMarks } from '#simulator/cluster/ensemble/coverage-marks.js';
 import { formatEnsembleDiagram } from '#simulator/cluster/ensemble/ensemble-diagram.js';
 import { runEnsemblePlan, shrinkEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
-import { formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
+import { createEnsemblePlan, type EnsemblePlan, formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
 import { proves } from '#tests/harness/proves.js';
 
 const SEEDS = 120;
+/** Few seeds leave a deposed leader anything to propose. This one expires the sessions that it no longer hears of. */
+const DEPOSED_LEADER: EnsemblePlan = {
+  ...createEnsemblePlan(1, {
+    participants: 3,
+    clients: 3,
+    script: [{ kind: 'deserted leader', atMs: 4000, forMs: 4000 }],
+  }),
+  network: 'normal',
+  disks: 'fast',
+  features: ['short sessions'],
+};
 
 test('every invariant holds under any faults, and the runs reach every coverage mark', async () => {
   const seen = new Set<string>();
-  for (let seed = 1; seed <= SEEDS; seed++) {
-    const run = await runEnsemblePlan(createSwarmPlan(seed));
+  const swarm = Array.from({ length: SEEDS }, (_, index) => createSwarmPlan(index + 1));
+  for (const each of [DEPOSED_LEADER, ...swarm]) {
+    const run = await runEnsemblePlan(each);
     if (run.violation) {
       const { plan, violation } = await shrinkEnsemblePlan(run);
       expect.fail(

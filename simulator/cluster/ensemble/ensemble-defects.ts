@@ -41,14 +41,13 @@ function staleLeaderFaults(server: number): EnsembleFault[] {
 
 const NO_COMMIT_LOST = 'nothing-committed-is-lost';
 const COMMITS_ON_DISK = 'a-quorum-of-disks-holds-every-commit';
+const EPOCH_ON_DISK = 'a-quorum-of-disks-holds-the-epoch';
 const ACKS_ON_DISK = 'counted-acks-are-on-disk';
-const ONE_LEADER_PER_EPOCH = 'one-leader-per-epoch';
 const TOTAL_ORDER = 'total-order';
 const AGREEMENT = 'agreement';
 const REPLICAS_CONVERGE = 'replicas-converge';
 const FRESH_READ_AFTER_SYNC = 'reads-after-sync-are-up-to-date';
 const DEPOSED_SYNC = 'deposed-leaders-answer-no-sync';
-const ENSEMBLE_RECOVERS = 'ensemble-recovers';
 
 export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   {
@@ -161,14 +160,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: 'Observers count toward a quorum.',
-    caughtBy: [
-      COMMITS_ON_DISK,
-      DEPOSED_SYNC,
-      ENSEMBLE_RECOVERS,
-      FRESH_READ_AFTER_SYNC,
-      NO_COMMIT_LOST,
-      ONE_LEADER_PER_EPOCH,
-    ],
+    caughtBy: [EPOCH_ON_DISK],
     plan: { participants: 3, observers: 2, faults: ['partition'] },
     roles: defectiveRoles({
       overrides: ({ verifier }) => ({
@@ -178,7 +170,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: 'Any two servers form a quorum.',
-    caughtBy: [COMMITS_ON_DISK],
+    caughtBy: [EPOCH_ON_DISK],
     plan: { participants: 5, faults: ['partition', 'isolate the leader'] },
     roles: defectiveRoles({
       overrides: ({ verifier }) => ({ verifier: withOverrides(verifier, { containsQuorum: (ids) => ids.size > 1 }) }),
@@ -186,7 +178,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
   },
   {
     assumption: 'An elected leader can serve before a quorum has acknowledged NEWLEADER.',
-    caughtBy: [ENSEMBLE_RECOVERS],
+    caughtBy: [EPOCH_ON_DISK],
     roles: defectiveRoles({
       createLeader: (member) => {
         const leader = new ExtendedLeader(member);
@@ -244,7 +236,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
     assumption: 'A leader can answer sync without confirming that it still has a quorum.',
     apache: 'seen by Jepsen',
     plan: { participants: 5, observers: 0, clients: 2, script: [2, 3, 4].flatMap(staleLeaderFaults) },
-    caughtBy: [DEPOSED_SYNC, FRESH_READ_AFTER_SYNC],
+    caughtBy: [DEPOSED_SYNC, 'deposed-leaders-resume-no-session', FRESH_READ_AFTER_SYNC],
     roles: defectiveRoles({
       createLeader: (member) => {
         const leader = new ExtendedLeader(member);

@@ -4,7 +4,7 @@
  * - `one-discovery-per-epoch`: of the prospective leaders that propose an epoch, at most one completes discovery.
  * - `a-quorum-of-disks-holds-the-epoch`: when discovery ends, as accepted by servers that are in no later epoch than the
  *   leader, and as current when the broadcast starts.
- * - `learners-keep-their-promise`: they synchronize only in their accepted epoch, with the server that has won it.
+ * - `learners-keep-their-promise`: they synchronize only in their accepted epoch, and not with a rival of its winner.
  * - `deposed-leaders-answer-no-sync` and `deposed-leaders-resume-no-session`. A client rarely asks in time, so the
  *   checker does, once there is a new leader.
  */
@@ -42,8 +42,9 @@ export class LeaderChecker {
       prepareCurrent();
     });
     intercept(epochs, 'setCurrent', (setCurrent, epoch) => {
-      const isWon = this.leadersByEpoch.get(epoch) === peer.currentVote?.leader;
-      if (peer.state === 'following' && epoch === epochs.accepted && !isWon) breach(epoch);
+      const hasOtherWinner =
+        this.leadersByEpoch.has(epoch) && this.leadersByEpoch.get(epoch) !== peer.currentVote?.leader;
+      if (peer.state === 'following' && epoch === epochs.accepted && hasOtherWinner) breach(epoch);
       if (peer.state === 'leading') this.onDiscoveryEnd(id, epoch, epochs.current);
       setCurrent();
     });
@@ -54,7 +55,7 @@ export class LeaderChecker {
     if (rival !== undefined) this.fail('one-discovery-per-epoch', `servers ${rival} and ${id} claim epoch ${epoch}`);
     this.leadersByEpoch.set(epoch, id);
     const hasPromised: DiskTest = ({ acceptedEpoch, currentEpoch }) =>
-      acceptedEpoch > epoch || (acceptedEpoch === epoch && currentEpoch <= previousEpoch);
+      acceptedEpoch > epoch || (acceptedEpoch === epoch && (currentEpoch <= previousEpoch || currentEpoch === epoch));
     this.checkDisks(id, `claims epoch ${epoch}`, hasPromised);
   }
 
