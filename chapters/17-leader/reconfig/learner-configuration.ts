@@ -8,8 +8,10 @@ import type { LearnerInfoPacket } from '#29-zab/quorum-packets.js';
  * committed one: a joint quorum with an older one could miss its quorums. Apache's leader does not check this.
  * @throws {ChannelError} if it does not, so that it looks for a leader again, and gets that configuration with a vote
  */
-export function configurationFor({ info }: LearnerInfoPacket, { committed, proposed, latest }: Membership): string {
-  if (proposed !== null && info !== null && info.configVersion < committed.version)
+export function configurationFor(packet: LearnerInfoPacket, { committed, proposed, latest }: Membership): string {
+  const isBehind = packet.info !== null && packet.info.configVersion < committed.version;
+  // A learner in a later epoch has seen such votes. It is still behind because its `reconfigEnabled` is off.
+  if (proposed !== null && isBehind && packet.acceptedEpoch <= proposed.version >> 32n)
     throw new ChannelError('has missed a reconfiguration and must reconnect, because the next one is in progress');
   return latest.toText();
 }

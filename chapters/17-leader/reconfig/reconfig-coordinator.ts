@@ -115,7 +115,7 @@ export class ReconfigCoordinator {
     membership.activate(proposed);
     world.log.info(`activated a new configuration, with server ${leaderId} as leader:\n${proposed.toText()}`);
     if (leaderId === id) return;
-    if (this.gate) this.gate.isClosed = true;
+    if (this.gate) this.gate.isClosed = membership.weightOf(id) > 0;
     designateLeader(leaderId);
   }
 

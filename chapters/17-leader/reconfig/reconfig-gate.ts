@@ -25,7 +25,7 @@ interface Task {
 export class ReconfigGate implements RequestProcessor {
   /** The result of the last test. */
   diskError: DiskError | null = null;
-  /** Set once the leader has named a successor, which would reject it as being ahead if it proposed anything more. */
+  /** Set once the leader has named a successor that may need its vote, and would reject it for being ahead. */
   isClosed = false;
   private readonly member: EnsembleMember;
   private readonly next: RequestProcessor;

@@ -1,7 +1,6 @@
 /** Reconfigurations that a crash interrupts or follows closely, and changes to a leader that is a quorum by itself. */
 import { describe, expect, test, vi } from 'vitest';
 import * as learnerConfiguration from '#17-leader/reconfig/learner-configuration.js';
-import { ReconfigGate } from '#17-leader/reconfig/reconfig-gate.js';
 import {
   SimulatedEnsemble,
   type SimulatedEnsembleOptions,
@@ -342,14 +341,13 @@ test("a follower's observer learns of a reconfig that moves the leader and every
 });
 
 // Server 1 reads the COMMITANDACTIVATE together with a later proposal, which the successor, server 2, never reads.
-test("followers leave a removed leader at the same zxid, even if it keeps proposing as Apache's does", async () => {
+test('followers leave a removed leader at the same zxid, although it keeps proposing', async () => {
   const { zoo, operator } = await start({});
   const { simulation } = zoo;
   const [follower, successor, leader] = [zoo.member(1), zoo.member(2), zoo.member(3)];
   operator.reconfigure({ leaving: ['3'] }).catch(() => {});
   await simulation.runUntil(() => leader.peer?.membership.weightOf(leader.id) === 0);
   const reconfigZxid = leader.database?.lastAppendedZxid ?? expect.unreachable();
-  using _ = vi.spyOn(ReconfigGate.prototype, 'isHolding', 'get').mockReturnValue(false);
   follower.machine.freeze(50);
   await simulation.runUntil(() => successor.server === null);
   operator.create('/later').catch(() => {});
@@ -357,6 +355,34 @@ test("followers leave a removed leader at the same zxid, even if it keeps propos
   await simulation.runUntil(() => follower.server === null);
   const logs = zoo.members.map(({ database }) => database?.lastAppendedZxid);
   expect(logs).toEqual([reconfigZxid, reconfigZxid, reconfigZxid + 1n]);
+});
+
+describe('members with reconfigEnabled=false', () => {
+  async function disableReconfig(zoo: SimulatedEnsemble, id: number) {
+    const member = zoo.member(id);
+    await zoo.settle(member.stop());
+    Object.assign(member.configuration, { peer: { ...member.configuration.peer, reconfigEnabled: false } });
+    await zoo.settle(member.start());
+    await untilServing(zoo, [id]);
+  }
+
+  test('keep their leader after its removal', async () => {
+    const { zoo, operator } = await start({});
+    for (const id of [1, 2]) await disableReconfig(zoo, id);
+    await zoo.settle(operator.reconfigure({ leaving: ['3'] }));
+    expect(await zoo.settle(operator.create('/x'))).toBe('/x');
+  });
+
+  test('complete the quorum of a leader that has inherited a proposal', async () => {
+    const { zoo, operator } = await start({});
+    await disableReconfig(zoo, 1);
+    operator.reconfigure({ joining: [line(4, 'observer')] }).catch(() => {});
+    await zoo.simulation.runUntil(() => hasProposal(zoo.member(2)));
+    zoo.member(3).crash();
+    await zoo.simulation.runUntil(() => !isServing(zoo.member(2)));
+    await untilServing(zoo, [1, 2]);
+    expect(zoo.member(2).peer?.membership.committed.allMembers.size).toBe(4);
+  });
 });
 
 // The process dies between the rename of `.next` and the fsync of its directory, and the next one finds the file.
