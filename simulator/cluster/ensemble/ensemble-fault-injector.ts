@@ -32,7 +32,7 @@ export class EnsembleFaultInjector {
   refusalCount = 0;
   /** The number of times that a trigger has fired. */
   triggeredCount = 0;
-  /** Whether anything worse has struck than the brief pauses that every machine has. */
+  /** Whether anything worse has struck a server than the brief pauses that every machine has. */
   hasStruck = false;
   /** The servers that have crashed for good. */
   readonly lostServers = new Set<SimulatedMember>();
@@ -122,12 +122,12 @@ export class EnsembleFaultInjector {
   }
 
   private strike(fault: EnsembleFault): void {
-    this.hasStruck ||= fault.kind !== 'freeze' || fault.forMs > MAX_BRIEF_PAUSE_MS;
     if ('client' in fault) this.strikeClient(fault);
     else this.strikeServers(fault);
   }
 
   private strikeServers(fault: Exclude<EnsembleFault, ClientFault>): void {
+    this.hasStruck ||= fault.kind !== 'freeze' || fault.forMs > MAX_BRIEF_PAUSE_MS;
     const { zoo } = this;
     const { network } = zoo.simulation;
     const scheduleUndo = (undo: () => void): void => {

@@ -7,6 +7,7 @@
  * - `ensemble-recovers`: soon after the faults are healed, all running servers are serving, have caught up, and answer
  *   clients, even if a minority stays down.
  * - `changes-cause-no-outage`: without faults, a voter of the latest configuration leads within three seconds.
+ * - `clients-cause-no-outage`: in a plain ensemble where only clients have failed, no server stops serving.
  * - `replicas-converge`: servers that have applied the same zxid have the same tree.
  * - `no-ephemeral-outlives-its-session`, on any server.
  * - `only-disk-errors-stop-a-server`, and `roles-throw-no-exceptions`.
@@ -105,6 +106,7 @@ export class EnsembleFaultRun {
   readonly stateChecker: StateChecker | null;
   readonly backupJob: BackupJob | null;
   private readonly clients: readonly ClientWorkload[];
+  private servingCount = 0;
   private lastLedMs = Number.POSITIVE_INFINITY;
 
   /** @param checksState false for a lab, whose file may keep other state, and whose report shows the harm to a client */
@@ -150,7 +152,7 @@ export class EnsembleFaultRun {
     const { simulation } = zoo;
     const findViolation = (): Violation | null => {
       stateChecker?.check();
-      if (stateChecker && nemesis) this.checkOutage(stateChecker);
+      if (stateChecker) this.checkOutage(stateChecker);
       return checker.violation ?? stateChecker?.violation ?? this.unexpectedStop;
     };
     const hasViolation = (): boolean => findViolation() !== null;
@@ -190,6 +192,11 @@ export class EnsembleFaultRun {
   private checkOutage({ configurations, fail }: StateChecker): void {
     const { zoo, plan, faults } = this;
     if (faults.hasStruck || plan.network === 'faulty' || this.has('zxid rollover') || this.has('restores')) return;
+    const servingCount = zoo.members.filter(({ server }) => server).length;
+    if (servingCount < this.servingCount && !plan.reconfig && plan.features.length === 0)
+      fail('clients-cause-no-outage', `only ${servingCount} servers are still serving`);
+    this.servingCount = servingCount;
+    if (!plan.reconfig) return;
     const { nowMs } = zoo.simulation;
     if (zoo.leaders.some(({ id, server }) => server && configurations.at(-1)?.weightOf(id))) this.lastLedMs = nowMs;
     else if (nowMs - this.lastLedMs > MAX_OUTAGE_MS)
@@ -219,8 +226,9 @@ export class EnsembleFaultRun {
       const roles = createRoles(peer);
       const leading: Roles['leading'] = (vote) => {
         const role = roles.leading(vote);
-        if (role instanceof Leader)
-          void role.broadcastStarted.promise.then((broadcast) => onBroadcastStart(vote.leader, broadcast));
+        if (!(role instanceof Leader)) return role;
+        this.stateChecker?.leaders.watchDiscovery(role);
+        void role.broadcastStarted.promise.then((broadcast) => onBroadcastStart(vote.leader, broadcast));
         return role;
       };
       return { ...roles, leading };

@@ -69,7 +69,7 @@ export interface EnsemblePlan {
   readonly reconfig: boolean;
   /** The changes that it requests instead of random ones. */
   readonly reconfigs?: readonly { readonly atMs: number; readonly joining?: string[]; readonly leaving?: string[] }[];
-  /** For the sweep: the clients hardly pause, each stays on one server, and no calm period follows. */
+  /** For the sweep: no calm period follows. Each client hardly pauses, and has one server unless there are observer masters. */
   readonly isShort?: boolean;
   readonly features: readonly Feature[];
   /** How long the clients work. All faults start within this time. */

@@ -112,12 +112,13 @@ export function randomWeights(random: SeededRandom, ids: readonly (number | bigi
 
 /** The second client only reads. */
 export function clientProfileOf(
-  { features, isShort, participants }: EnsemblePlan,
+  { features, isShort, participants, observerSource }: EnsemblePlan,
   index: number,
 ): Partial<ClientProfile> {
+  const server = observerSource === 'leader' && { to: participants - index };
   return {
     isWriter: index !== 1,
-    ...(isShort && { maxPauseMs: 12, connectOptions: { to: participants - index, retryDelayMs: 20 } }),
+    ...(isShort && { maxPauseMs: 12, connectOptions: { ...server, retryDelayMs: 20 } }),
     canBeReadOnly: features.includes('read-only mode'),
     closesSessions: features.includes('closing sessions') || features.includes('unlisted closes'),
     keepsWatch: features.includes('lasting watches') || features.includes('throttled requests'),

@@ -1,6 +1,7 @@
 /**
  * Checks the steps by which a leader takes over, and what its predecessors may still do:
  *
+ * - `a-new-epoch-exceeds-all-reported-ones`, of the servers that the leader has heard from before it chose that epoch.
  * - `one-discovery-per-epoch`: of the prospective leaders that propose an epoch, at most one completes discovery.
  * - `a-quorum-of-disks-holds-the-epoch`: when discovery ends, as accepted by servers that are in no later epoch than the
  *   leader, and as current when the broadcast starts.
@@ -11,7 +12,9 @@
 
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import type { Leader } from '#17-leader/leader.js';
 import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
+import type { NewEpoch } from '#29-zab/new-epoch.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { ReportViolation } from '#simulator/checkers/zab-checker.js';
 import type { DurableState } from '#simulator/cluster/ensemble/durable-state.js';
@@ -47,6 +50,19 @@ export class LeaderChecker {
       if (peer.state === 'following' && epoch === epochs.accepted && hasOtherWinner) breach(epoch);
       if (peer.state === 'leading') this.onDiscoveryEnd(id, epoch, epochs.current);
       setCurrent();
+    });
+  }
+
+  watchDiscovery(leader: Leader): void {
+    const { id, epochs } = leader.member;
+    const previousEpoch = epochs.accepted;
+    const reported: bigint[] = [];
+    intercept(Reflect.get(leader, 'newEpoch') as NewEpoch, 'getEpochToPropose', (call, _, acceptedEpoch) => {
+      if (epochs.accepted === previousEpoch) reported.push(acceptedEpoch);
+      const result = call();
+      if (epochs.accepted > previousEpoch && reported.some((each) => each >= epochs.accepted))
+        this.fail('a-new-epoch-exceeds-all-reported-ones', `server ${id} chose ${epochs.accepted} after ${reported}`);
+      return result;
     });
   }
 

@@ -45,13 +45,13 @@ export class StateChecker {
   /** The configurations that have been activated, oldest first. */
   readonly configurations: QuorumVerifier[];
   readonly replies: ReplyChecker;
+  readonly leaders: LeaderChecker;
   readonly recoveries: ReadonlyMap<SimulatedMember, RecoveryChecker>;
   readonly fail: ReportViolation = (invariant, details) => {
     this.violation ??= { invariant, details, atMs: this.zoo.simulation.nowMs };
   };
   private readonly zoo: SimulatedEnsemble;
   private readonly checker: ZabChecker;
-  private readonly leaders: LeaderChecker;
   private readonly disks: ReadonlyMap<ServerId, DurableState>;
   /** Of each server that leads. */
   private readonly broadcasts = new Map<ServerId, LeaderBroadcast>();

@@ -23,6 +23,11 @@ function follow(server: number, rival: number, atMs: number): EnsembleFault {
   return { kind: 'wrong leader', server, rival, atMs, forMs: 0 };
 }
 
+/** The client resumes its session on any server. */
+function restartClient(atMs: number): EnsembleFault {
+  return { kind: 'client crash', client: 1, atMs, forMs: 0 };
+}
+
 const ISOLATION = fault('isolate', 3, 170);
 const TAKEOVER = [follow(1, 2, 350), follow(3, 2, 500)];
 /** Server 3 turns to 2 before the LEADERINFO of 1 arrives, so both choose the same epoch. */
@@ -89,6 +94,26 @@ export const SWEEP_SCHEDULES: readonly SweepSchedule[] = [
     clients: 3,
     reconfigs: [{ atMs: 300, leaving: ['1'] }],
     faults: [UNSENT_RECONFIG, when('a proposed configuration is saved', fault('kill', 3, 200)), follow(1, 2, 350)],
+  },
+  {
+    name: 'a follower that connects just before two reconfigs',
+    windowMs: [410, 420],
+    clients: 0,
+    observers: 1,
+    reconfigs: [
+      { atMs: 420, leaving: ['4'] },
+      { atMs: 420, leaving: ['1'] },
+    ],
+    faults: [fault('crash', 1, 100)],
+  },
+  {
+    name: 'a session that moves from a paused observer to its master',
+    windowMs: [545, 560],
+    seed: 3,
+    participants: 2,
+    observers: 1,
+    observerSource: 'followers',
+    faults: [restartClient(450), fault('freeze', 3, 50, 500), restartClient(520)],
   },
   {
     name: "the leader's removal",

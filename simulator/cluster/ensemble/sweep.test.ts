@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { SessionRoutes } from '#19-observer/extensions/session-routes.js';
 import { runEnsemblePlan } from '#simulator/cluster/ensemble/ensemble-fault-run.js';
 import { basePlanOf, createSweepPlans } from '#simulator/cluster/ensemble/sweep.js';
 import { SWEEP_SCHEDULES } from '#simulator/cluster/ensemble/sweep-schedules.js';
@@ -20,11 +21,22 @@ const SUBJECTS = {
   'a pending reconfig': /activated a new configuration, with server 3/,
   'a discarded reconfig, and a SNAP': /follower 3: sending a snapshot/,
   'a discarded reconfig, and a DIFF in several parts': /follower 3: sending [1-9]\d* transactions/,
+  'a follower that connects just before two reconfigs': /synchronizing follower 1/,
   "the leader's removal": /as the leader, in epoch 2/,
   "the leader's new port": /activated a new configuration, with server 1/,
 };
 
-test.each(SWEEP_SCHEDULES)('the window of $name contains its subject', async (schedule) => {
+const SESSION_MOVE = SWEEP_SCHEDULES.find(({ name }) => name.startsWith('a session')) ?? expect.unreachable();
+
+test('the session that moves leaves a late write behind', async () => {
+  using check = vi.spyOn(SessionRoutes.prototype, 'check');
+  await runEnsemblePlan(basePlanOf(SESSION_MOVE));
+  expect(check.mock.results.map(({ value }) => value)).not.toEqual(check.mock.calls.map(([packet]) => packet));
+});
+
+const LOGGED = SWEEP_SCHEDULES.filter((schedule) => schedule !== SESSION_MOVE);
+
+test.each(LOGGED)('the window of $name contains its subject', async (schedule) => {
   const [startMs, endMs] = schedule.windowMs;
   const { zoo } = await runEnsemblePlan(basePlanOf(schedule));
   const entries = zoo.members.flatMap(({ machine }) => machine.logEntries);
