@@ -108,6 +108,7 @@ export class QuorumPeer implements ElectingPeer {
     this.failed = new Promise((resolve) => {
       this.reportFailure = resolve;
     });
+    const { reconfiguration } = this;
     this.stateMachine = new PeerStateMachine({
       world,
       id: this.id,
@@ -118,7 +119,10 @@ export class QuorumPeer implements ElectingPeer {
           (designated) => this.onLooking(designated),
         ),
       roles: this.stepDown.track((options.roles ?? createServerRoles)(this)),
-      tickTimeMs: configuration.server.tickTimeMs,
+      // This limits the backoff. A handover gets none, because followers wait only briefly for the successor.
+      get tickTimeMs(): number {
+        return reconfiguration.designatedVote === null ? configuration.server.tickTimeMs : 0;
+      },
       observerElectionDelayMs: configuration.peer.observerElectionDelayMs,
     });
   }

@@ -44,7 +44,7 @@ export class PeerReconfiguration {
   private readonly configuration: PeerConfiguration;
   private readonly peer: Peer;
   /** A vote for the successor that the previous leader designated, if any. */
-  private designatedVote: Vote | null = null;
+  designatedVote: Vote | null = null;
   private election: ReconfigurableElection | null = null;
 
   constructor(world: World, configuration: PeerConfiguration, peer: Peer) {

@@ -12,6 +12,8 @@ const line = (id: number, role = 'participant', port = 2888): string =>
   `server.${id}=zoo${id}:${port}:3888:${role};2181`;
 
 const isServing = ({ peer }: SimulatedMember): boolean => peer?.report.isServing ?? false;
+const leadsAsVoter = ({ id, state, server, peer }: SimulatedMember): boolean =>
+  state === 'leading' && server !== null && peer?.membership.weightOf(id) === 1;
 const hasProposal = ({ peer }: SimulatedMember): boolean => Boolean(peer?.membership.proposed);
 
 /** Starts the servers up to `leaderId`, which is elected, and then the rest. The operator connects to the leader. */
@@ -355,6 +357,18 @@ test('followers leave a removed leader at the same zxid, although it keeps propo
   await simulation.runUntil(() => follower.server === null);
   const logs = zoo.members.map(({ database }) => database?.lastAppendedZxid);
   expect(logs).toEqual([reconfigZxid, reconfigZxid, reconfigZxid + 1n]);
+});
+
+// Each role is short, and a successor that backed off for that reason would start after its followers have given up.
+test('one leader after another is removed, and each successor takes over at once', async () => {
+  const { zoo } = await start({ participants: 7 }, 7);
+  for (let round = 0; round < 5; round++) {
+    const leader = zoo.members.find(leadsAsVoter) ?? expect.unreachable();
+    const operator = await zoo.settle(zoo.connect('operator', { to: Number(leader.id) }));
+    await zoo.settle(operator.reconfigure({ leaving: [String(leader.id)] }));
+    await zoo.simulation.runFor(200);
+    expect(zoo.members.some(leadsAsVoter)).toBe(true);
+  }
 });
 
 describe('members with reconfigEnabled=false', () => {
