@@ -339,6 +339,15 @@ describe('a server that is not in the configuration', () => {
     proves('RC-15');
   });
 
+  test('must save the proposal that adds it, although its own list is the same', async () => {
+    const server = new Server();
+    const store = server.store();
+    await server.commit(configuration('5', 2, 3), store);
+    server.machine.disk.faults.limitBytes = server.machine.disk.usedBytes;
+    store.saveProposed(parseQuorum(`${THREE}\nversion=6`, 'the same list'));
+    await expect(server.flush(store)).rejects.toThrow(DiskError);
+  });
+
   test('cannot restart after it was removed, and reports why', async () => {
     const server = new Server();
     const store = server.store();

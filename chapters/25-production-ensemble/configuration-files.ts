@@ -99,6 +99,8 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
   private membershipFile: MembershipSource['membershipFile'];
   /** Whether this server has ever been a member of a committed configuration. */
   private isMember: boolean;
+  /** For a new server, this can differ from what its files hold. */
+  private lastReceived: QuorumVerifier | null = null;
 
   constructor({ disk, log }: { readonly disk: Disk; readonly log: Log }, owner: ConfigurationOwner) {
     this.disk = disk;
@@ -162,11 +164,13 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
 
   private enqueueSave(configuration: QuorumVerifier, write: () => Promise<void>): void {
     void this.enqueue(async () => {
-      const previous = this.proposed ?? this.committed;
+      const saved = this.proposed ?? this.committed;
+      const isUnchanged = configuration.equals(saved) && configuration.equals(this.lastReceived ?? saved);
+      this.lastReceived = configuration;
       try {
         await write();
       } catch (error) {
-        if (!(error instanceof DiskError) || !configuration.equals(previous)) throw error;
+        if (!(error instanceof DiskError) || !isUnchanged) throw error;
         this.log.warn(
           'cannot save the new configuration version; continuing because the membership is unchanged',
           error,
