@@ -1,6 +1,9 @@
 /** The configuration that a learner gets with NEWLEADER. */
+
+import { zxid } from '#06-network-protocol/ids.js';
 import type { Membership } from '#25-production-ensemble/membership.js';
 import { ChannelError } from '#29-zab/channel/quorum-channel.js';
+import { epochOf } from '#29-zab/epochs.js';
 import type { LearnerInfoPacket } from '#29-zab/quorum-packets.js';
 
 /**
@@ -11,7 +14,7 @@ import type { LearnerInfoPacket } from '#29-zab/quorum-packets.js';
 export function configurationFor(packet: LearnerInfoPacket, { committed, proposed, latest }: Membership): string {
   const isBehind = packet.info !== null && packet.info.configVersion < committed.version;
   // A learner in a later epoch has seen such votes. It is still behind because its `reconfigEnabled` is off.
-  if (proposed !== null && isBehind && packet.acceptedEpoch <= proposed.version >> 32n)
+  if (proposed !== null && isBehind && packet.acceptedEpoch <= epochOf(zxid(proposed.version)))
     throw new ChannelError('has missed a reconfiguration and must reconnect, because the next one is in progress');
   return latest.toText();
 }
