@@ -1,11 +1,13 @@
 /** An ensemble as its operator sees it: which members exist, which server each one runs, and where its files and ports are. */
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { removeTree } from '#runtime/node/file-tree.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { openSession, type RawSession, type SessionOptions } from '#tests/clients/raw-session.node.js';
 import { Violation, waitUntilResolved, withDeadline } from '#tests/faults/violation.node.js';
+import { enableQuorumTls } from '#tests/operations/quorum-tls.node.js';
 import { OBSERVER, quorumSize, SequenceError, SPARE, type Step, VOTERS, votersAmong } from '#tests/operations/steps.js';
 import type { ApacheServer } from '#tests/peers/apache-server.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
@@ -66,7 +68,11 @@ export class Deployment implements AsyncDisposable {
     const settings = { ...SETTINGS, ...Object.fromEntries(overrides) };
     const servers = await EnsembleUnderTest.plan([...VOTERS, SPARE], [OBSERVER], settings, [SPARE]);
     const hasSeparateLogs = steps.some(({ name }) => name === 'separate-logs');
+    const hasTls = steps.some(({ name }) => name === 'quorum-tls');
+    // Unlike a second loopback address, this works on macOS.
+    if (hasTls) Object.assign(servers.member(SPARE), { host: 'localhost' });
     const deployment = new Deployment(servers, program, hasSeparateLogs);
+    if (hasTls) enableQuorumTls(servers);
     for (const id of servers.members.keys()) {
       deployment.adminPorts.set(id, await freePort());
       deployment.removeFiles(id);
@@ -153,13 +159,46 @@ export class Deployment implements AsyncDisposable {
 
   async addSpare(): Promise<void> {
     if (this.members.includes(SPARE)) throw new SequenceError(`member ${SPARE} has already been added`);
+    const { reconfigEnabled, sslQuorum } = this.servers.configOf(SPARE);
+    const admitsOnlyMembers = sslQuorum === 'true' && this.program !== 'apache';
+    if (reconfigEnabled === 'true' && admitsOnlyMembers) await this.reconfigureSpare('observer');
     this.members.push(SPARE);
-    if (this.servers.configOf(SPARE).reconfigEnabled !== 'true') return this.restart([...this.running, SPARE]);
+    if (reconfigEnabled !== 'true') return this.restart([...this.running, SPARE]);
     await this.start([SPARE]);
-    using session = await this.connect(await this.waitForLeader());
-    const joiningServers = this.servers.serverSpecOf(SPARE);
-    await session.ok('reconfig', { joiningServers, leavingServers: null, newMembers: null, curConfigId: -1n });
-    await this.waitForLeader();
+    await this.reconfigureSpare('participant');
+  }
+
+  async removeSpare(): Promise<void> {
+    if (!this.members.includes(SPARE)) throw new SequenceError(`member ${SPARE} needs the add step first`);
+    const isDynamic = this.servers.configOf(SPARE).reconfigEnabled === 'true';
+    if (isDynamic) await this.reconfigureSpare(null);
+    this.members.splice(this.members.indexOf(SPARE), 1);
+    await this.terminate([SPARE], 'SIGTERM');
+    // To return, it needs a new zoo.cfg that lists it.
+    removeTree(this.servers.configFileOf(SPARE));
+    await (isDynamic ? this.waitForLeader() : this.restart(this.running));
+  }
+
+  /** As the manual says, reads the configuration to learn the outcome, because a change can cause an election. */
+  private async reconfigureSpare(role: PeerRole | null): Promise<void> {
+    const joiningServers = role && this.servers.serverSpecOf(SPARE, role);
+    const change = { joiningServers, leavingServers: role ? null : `${SPARE}`, newMembers: null, curConfigId: -1n };
+    const leader = await this.waitForLeader();
+    if (role === null) this.serving.delete(SPARE);
+    using session = await this.connect(leader);
+    const result = await session.ok('reconfig', change).then(() => 'OK', String);
+    const readers = role ? this.running : this.running.filter((id) => id !== SPARE);
+    await waitUntilResolved('membership', HANG_TIMEOUT_MS, async () => {
+      const roles = await Promise.all(readers.map((id) => this.spareRoleAt(id).catch(String)));
+      return roles.every((each) => each === role) ? null : `reconfig returned ${result}, and the members say ${roles}`;
+    });
+    if (role) await this.waitForLeader();
+  }
+
+  private async spareRoleAt(id: number): Promise<string | null> {
+    using session = await this.connect(id);
+    const { data } = await session.ok('getData', { path: '/zookeeper/config', watch: false });
+    return new RegExp(`server.${SPARE}=.*(observer|participant)`).exec(String(data))?.[1] ?? null;
   }
 
   /**

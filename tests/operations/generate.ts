@@ -71,6 +71,7 @@ class SequenceBuilder {
     }
     if (this.chance(0.2)) this.emit('set', 'autopurge.purgeInterval=1');
     if (this.chance(0.3)) this.emit('set', 'reconfigEnabled=true');
+    if (this.chance(0.3)) this.emit('quorum-tls');
     if (this.chance(0.25)) this.swap(this.chance(0.5) ? VOTERS : this.some(this.members));
     this.start(this.members);
     // Zoowalk throttles the snapshots of a tree above 16 MiB differently.
@@ -177,6 +178,11 @@ class SequenceBuilder {
     this.members.push(SPARE);
     this.emit('add');
     this.countStart(this.members);
+    if (this.chance(0.4)) return;
+    for (const name of ['remove', 'add'] as const) {
+      this.emit(name);
+      this.countStart(this.members);
+    }
   }
 
   private restartSome(): void {

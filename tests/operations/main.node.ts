@@ -11,7 +11,7 @@ import { projectPath } from '#tests/harness/project-files.node.js';
 import type { Program } from '#tests/operations/deployment.node.js';
 import { generateSteps } from '#tests/operations/generate.js';
 import { runSequence } from '#tests/operations/run-sequence.node.js';
-import { SHORT_SEQUENCE } from '#tests/operations/short-sequence.js';
+import { SHORT_SEQUENCES } from '#tests/operations/short-sequence.js';
 import { describeSteps, formatSteps, parseSteps, SequenceError, type Step } from '#tests/operations/steps.js';
 import { decisiveSteps, hasPassed, type Outcome, type Verdict, verdictOf } from '#tests/operations/verdict.js';
 import { createClassArchive } from '#tests/peers/java.node.js';
@@ -57,7 +57,7 @@ const command = new Command('npm run operations --')
   .addOption(
     new Option('--steps <steps>', 'run these steps, separated by spaces').argParser(parseSteps).conflicts('seed'),
   )
-  .addOption(new Option('--short', 'run the fixed sequence of npm run test:all').conflicts(['seed', 'steps']))
+  .addOption(new Option('--short', 'run the fixed sequences of npm run test:all').conflicts(['seed', 'steps']))
   .option('--server <program>', 'test this zoowalk.js instead of the one in dist/', parseFile)
   .option('--always-oracle', "run Apache's ensemble even if ours loses nothing")
   .option('--keep-going', 'continue with the next sequence after a failure')
@@ -78,13 +78,16 @@ async function run(options: Options): Promise<number> {
   if (process.platform === 'win32')
     command.error('The operations test needs a POSIX shell. Run it on Linux, macOS or WSL.');
   const hasApache = await prepareApache(options);
-  const fixedSteps = options.short ? SHORT_SEQUENCE.filter(({ name }) => hasApache || name !== 'swap') : options.steps;
+  const shortSequences = SHORT_SEQUENCES.map((steps) => steps.filter(({ name }) => hasApache || name !== 'swap'));
+  const fixedSequences = options.short ? shortSequences : options.steps && [options.steps];
   const endMs = performance.now() + options.duration * 1000;
   const verdicts: Verdict[] = [];
   let seed = options.seed ?? Date.now() % 1_000_000;
   do {
-    const name = fixedSteps ? `run ${verdicts.length + 1}` : `seed ${seed}`;
-    verdicts.push(await judge(name, fixedSteps ?? generateSteps(seed++), options));
+    for (const steps of fixedSequences ?? [generateSteps(seed)]) {
+      const name = fixedSequences ? `run ${verdicts.length + 1}` : `seed ${seed++}`;
+      verdicts.push(await judge(name, steps, options));
+    }
   } while (performance.now() < endMs && (options.keepGoing || !verdicts.includes('failed')));
   const count = (verdict: Verdict): string => `${verdicts.filter((other) => other === verdict).length} ${verdict}`;
   console.log(`Sequences: ${count('passed')}, ${count('failed')}, ${count('inconclusive')}`);

@@ -63,6 +63,7 @@ function actionsOn(deployment: Deployment, writer: Writer, backups: Backups): Re
   return {
     set: alreadyPlanned,
     'separate-logs': alreadyPlanned,
+    'quorum-tls': alreadyPlanned,
     load: (state) => {
       isLoadOn = state === 'on';
     },
@@ -78,6 +79,7 @@ function actionsOn(deployment: Deployment, writer: Writer, backups: Backups): Re
     wipe: onAll((ids) => deployment.wipe(ids)),
     reset: () => backups.reset(),
     add: underLoad(() => deployment.addSpare()),
+    remove: underLoad(() => deployment.removeSpare()),
     snapshot: underLoad(onEach((id) => requestSnapshot(deployment, id, false))),
     purge: underLoad(onEach((id) => purge(deployment, id))),
     'keep-newest': underLoad(onEach((id) => keepNewest(deployment, id))),

@@ -1,10 +1,10 @@
 /**
- * The sequence of `npm run test:all`. It is written out, so that a change to the generator cannot weaken it. Apache's servers
- * survive it; after changing it, confirm that with `npm run operations -- --short --always-oracle`.
+ * The sequences of `npm run test:all`. They are written out, so that a change to the generator cannot weaken them. Apache's servers
+ * survive them; after a change, confirm that with `npm run operations -- --short --always-oracle`.
  */
 import { parseSteps, type Step } from '#tests/operations/steps.js';
 
-export const SHORT_SEQUENCE: readonly Step[] = [
+const DATA_PROCEDURES: readonly Step[] = [
   'separate-logs start:1,2,3,4 write:20',
   // An idle Apache leader sends its follower a snapshot, which leaves a gap in its logs. Zoowalk then leads from those files.
   // The first restart begins a second log: from a single one, Apache would send a DIFF.
@@ -18,3 +18,14 @@ export const SHORT_SEQUENCE: readonly Step[] = [
   'backup-download:1 load:off restore-zero:1,2 start:1,2,3 check restart:1,2,3 check',
   'load:on purge:1 kill:1 wipe:1 start:1 check',
 ].flatMap(parseSteps);
+
+const MEMBERSHIP_PROCEDURES: readonly Step[] = [
+  // Member 3 is down, so the new quorum needs the new member.
+  'quorum-tls set:reconfigEnabled=true start:1,2 write:20 load:on add start:3 check',
+  // A removed member returns with its old data.
+  'remove write:20 add check remove',
+  // Only member 1 survives.
+  'load:off check kill:1,2,3 wipe:2,3 start:1,2,3 check',
+].flatMap(parseSteps);
+
+export const SHORT_SEQUENCES: readonly (readonly Step[])[] = [DATA_PROCEDURES, MEMBERSHIP_PROCEDURES];

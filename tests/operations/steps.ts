@@ -18,6 +18,7 @@ const ARGUMENTS = {
 const STEPS = {
   set: ['KEY=VALUE', 'put a setting in every zoo.cfg, for the whole sequence'],
   'separate-logs': ['', 'give every member a dataLogDir, for the whole sequence'],
+  'quorum-tls': ['', 'use TLS between the members, for the whole sequence; 5 has a host of its own'],
   load: ['on|off', 'whether a client writes during the following steps (default: off)'],
   write: ['N', 'create, update or delete N small znodes'],
   large: ['N', 'overwrite one znode N times with 1 MB'],
@@ -31,6 +32,7 @@ const STEPS = {
   wipe: ['IDS', 'delete the data of stopped members'],
   reset: ['', 'stop all members, and delete all their data'],
   add: ['', 'add voter 5: by reconfig if reconfigEnabled=true, or else by a restart'],
+  remove: ['', 'remove voter 5 in the same way, and stop it; it keeps its data'],
   snapshot: ['IDS', 'request /commands/snapshot?streaming=false'],
   purge: ['IDS', "run zoowalk purge or Apache's PurgeTxnLog, retaining three snapshots"],
   'keep-newest': ['IDS', 'delete all but the newest three logs and three snapshots, by ls -t'],

@@ -128,8 +128,8 @@ export class EnsembleUnderTest implements AsyncDisposable {
 
   /** Returns the server specification that identifies a member in a reconfig. */
   serverSpecOf(id: number, role: PeerRole = 'participant'): string {
-    const { quorumPort, electionPort, clientPort } = this.member(id);
-    return `server.${id}=${HOST}:${quorumPort}:${electionPort}:${role};${HOST}:${clientPort}`;
+    const { host, quorumPort, electionPort, clientPort } = this.member(id);
+    return `server.${id}=${host}:${quorumPort}:${electionPort}:${role};${HOST}:${clientPort}`;
   }
 
   /** The path of a member's zoo.cfg with `reconfigEnabled=true`. A test may write the file before the first start. */

@@ -123,8 +123,8 @@ class MemberConnection implements AuthenticatedConnection, ConnectionHandler {
     const expected = claimed.length > 0 ? `server.${claimedId}, which it claims to be` : 'any server line';
     this.world.log.warn(
       `refusing the quorum peer at ${formatAddress(this.remote)}: its certificate names ${names}, not the host of ${expected} ` +
-        `(${hosts.join(', ')}). Issue a certificate for that host, or add a new server to the configuration first; ` +
-        'ssl.quorum.clientHostnameVerification=false turns this check off',
+        `(${hosts.join(', ')}). Issue a certificate for that host, or admit a new server by adding its ` +
+        'server.N line, first as an observer (reconfig -add); ssl.quorum.clientHostnameVerification=false turns this check off',
     );
     return false;
   }

@@ -2,7 +2,7 @@
  * Detects a leader that is in contact with a quorum but cannot commit, because some of those servers are connected as
  * observers. An observer answers pings but never acknowledges a proposal.
  *
- * This happens during a reconfiguration that promotes an observer, if one of the followers fails before the commit. The
+ * This happens during a reconfiguration that promotes an observer, if the followers alone are too few to commit it. The
  * leader must then step down. In the next epoch the observer persists the leader's history, which includes the pending
  * configuration, and its ACK of NEWLEADER completes the joint quorum. No quorum rule is relaxed.
  */
@@ -19,7 +19,7 @@ export class AckQuorumCheck {
   }
 
   /**
-   * Allows `syncLimit` for a follower to return, or for a promoted observer to reconnect as a follower.
+   * Allows `syncLimit` for an observer whose promotion has committed to reconnect as a follower.
    * @param syncedIds the leader and all its synchronized learners
    * @param followerIds the learners that acknowledge proposals
    * @returns why the leader must step down, or null
@@ -35,7 +35,8 @@ export class AckQuorumCheck {
     }
     const nowMs = world.clock.monotonicMs();
     this.quorumMissingSinceMs ??= nowMs;
-    if (nowMs - this.quorumMissingSinceMs < leaderTimeouts(this.member).syncLimitMs) return null;
+    const mayReconnect = votingObserverIds.some((each) => membership.roleOf(each) === 'participant');
+    if (mayReconnect && nowMs - this.quorumMissingSinceMs < leaderTimeouts(this.member).syncLimitMs) return null;
     const remedy =
       membership.proposed === null
         ? 'On those servers, change :observer to :participant in their own server line, remove any peerType=observer, and restart them'

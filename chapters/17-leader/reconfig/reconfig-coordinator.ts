@@ -61,8 +61,13 @@ export class ReconfigCoordinator {
     const followerIds = this.learners.synced.filter(({ isFollower }) => isFollower).map((follower) => follower.id);
     // A follower that has been demoted to observer stops acknowledging as soon as it learns of that.
     const participantIds = [id, ...followerIds].filter((each) => membership.roleOf(each) === 'participant');
+    // Quorum TLS admits only members, so a new server must start as an observer. `AckQuorumCheck` completes its promotion.
+    const observerIds = this.learners.synced
+      .map((learner) => learner.id)
+      .filter((each) => membership.roleOf(each) === 'observer');
+    const availableIds = new Set([...participantIds, ...(quorumSettings.sslQuorum ? observerIds : [])]);
     try {
-      const configuration = membership.validateReconfig(request.curConfigId, new Set(participantIds), (current) =>
+      const configuration = membership.validateReconfig(request.curConfigId, availableIds, (current) =>
         resolveReconfigRequest(request, current, zxid, rules),
       );
       return { text: configuration.toText(), propose: () => this.propose(configuration, diskError) };

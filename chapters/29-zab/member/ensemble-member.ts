@@ -74,6 +74,7 @@ export interface QuorumSettings {
   /** How long either side may be silent after that. */
   readonly syncLimitTicks: number;
   readonly quorumListenOnAllIps: boolean;
+  readonly sslQuorum?: boolean;
   /** The port on which followers serve observers; 0 if they do not, and observers connect to the leader. */
   readonly observerMasterPort: number;
   /** An observer whose send queue exceeds this size is disconnected. */

@@ -81,6 +81,8 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
     peer: {
       reconfigEnabled: reconfig,
       standaloneEnabled: !has('a single voter allowed'),
+      // The simulated network has no TLS, so this only lets the leader promote an observer that the new quorum needs.
+      sslQuorum: has('a single voter allowed'),
       localSessionsEnabled: has('local sessions'),
       localSessionsUpgradingEnabled: has('local sessions'),
       ...(plan.observerSource === 'followers' && { observerMasterPort: OBSERVER_MASTER_PORT }),

@@ -123,6 +123,15 @@ export const SWEEP_SCHEDULES: readonly SweepSchedule[] = [
     faults: [fault('freeze', 1, 30, 313)],
   },
   {
+    name: 'the promotion of an observer that the new quorum needs',
+    windowMs: [600, 2800],
+    participants: 1,
+    observers: 1,
+    clients: 0,
+    features: ['a single voter allowed'],
+    reconfigs: [{ atMs: 600, joining: ['server.2=zoo2:2888:3888;2181'] }],
+  },
+  {
     name: "the leader's new port",
     windowMs: [300, 320],
     participants: 2,

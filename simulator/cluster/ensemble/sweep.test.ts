@@ -23,6 +23,7 @@ const SUBJECTS = {
   'a discarded reconfig, and a DIFF in several parts': /follower 3: sending [1-9]\d* transactions/,
   'a follower that connects just before two reconfigs': /synchronizing follower 1/,
   "the leader's removal": /as the leader, in epoch 2/,
+  'the promotion of an observer that the new quorum needs': /no write can commit.*as follower/s,
   "the leader's new port": /activated a new configuration, with server 1/,
 };
 

@@ -90,3 +90,22 @@ test('the leader names a voter that is misconfigured as an observer, and the sta
   await zoo.simulation.runUntil(() => serves(original) && serves(leader));
   await expectWritable(zoo, original);
 });
+
+test.each([
+  [true, 'ConnectionLoss', 2],
+  [false, 'NewConfigNoQuorum', 1],
+])(
+  'with sslQuorum=%s, a promotion that needs the observer gets %s, and leaves %i voters',
+  async (sslQuorum, error, voters) => {
+    const peer = { reconfigEnabled: true, standaloneEnabled: false, sslQuorum };
+    const zoo = new SimulatedEnsemble({ seed: 1, participants: 1, observers: 1, server: { skipAcl: true }, peer });
+    await zoo.settle(zoo.startAll());
+    await zoo.simulation.runUntil(() => zoo.members.every(serves));
+    const client = await zoo.settle(zoo.connect('admin', { to: 1 }));
+    const reply = client.reconfigure({ joining: [line(2)] }).catch(String);
+    await zoo.simulation.runFor(5000);
+    expect(zoo.members.map((member) => member.peer?.membership.votingMembers.size)).toEqual([voters, voters]);
+    expect(await reply).toContain(error);
+    await zoo.settle(client.create('/after'));
+  },
+);
