@@ -241,7 +241,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       incumbent?.isAtConfiguredAddress === true &&
       this.world.clock.monotonicMs() < incumbent.replyDeadlineMs &&
       (advertisedMatch(request.advertised, configured) < 0 || request.remote.host !== incumbent.remote.host);
-    if (isContested) this.duplicateIds.warn(id, request, incumbent);
+    if (isContested) this.duplicateIds.onRivalClaim(id, request, incumbent);
     link?.close();
     request.destroy();
     this.connectOne(id, request.advertised, isContested);
@@ -318,12 +318,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       link = this.createLink(id);
       this.links.set(id, link);
     }
-    if (link.isConnected) {
-      const description = `server ${id} reconnected from ${formatAddress(connection.remote)}`;
-      this.world.log.warn(
-        `${description}; closing its previous connection. If this repeats, two servers may have the same myid`,
-      );
-    }
+    if (link.isConnected) this.world.log.info(`server ${id} reconnected from ${formatAddress(connection.remote)}`);
     connection.peer = id;
     if (link.attach(connection)) this.options.onEvent('last message resent', id);
   }
@@ -352,6 +347,7 @@ export class QuorumCnxManager implements ElectionConnectionOwner {
       return;
     }
     this.links.get(id)?.onConnectionLost();
+    this.duplicateIds.onClosedByPeer(id);
     if (!this.isMember(id)) this.links.delete(id);
     this.world.log.info(`election connection to server ${id} closed${error ? `: ${error.message}` : ''}`);
   }

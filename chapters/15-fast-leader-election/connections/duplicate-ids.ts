@@ -12,8 +12,8 @@ import { FirstReachableConnector } from '#15-fast-leader-election/connections/co
 import type { ElectionConnection } from '#15-fast-leader-election/connections/election-connection.js';
 import { formatAddress } from '#runtime/network-error.js';
 
-/** A clone retries for as long as it runs. */
-const WARNING_INTERVAL_MS = 10_000;
+/** Behind a proxy, a server that reconnects looks like a clone. But only a clone keeps retrying while the link works. */
+const RETRIES = { count: 3, minIntervalMs: 1000, maxIntervalMs: 10_000 };
 
 export interface Contest {
   readonly id: ServerId;
@@ -30,7 +30,7 @@ export class DuplicateIds {
   private readonly probeTimeoutMs: number;
   /** Cancels the undecided contest for an ID. Both maps hold only members. */
   private readonly cancellations = new Map<ServerId, () => void>();
-  private readonly lastWarningsMs = new Map<ServerId, number>();
+  private readonly rivalClaims = new Map<ServerId, { readonly count: number; readonly lastMs: number }>();
 
   constructor(world: Pick<World, 'clock' | 'network' | 'log'>, probeTimeoutMs: number) {
     this.world = world;
@@ -53,7 +53,7 @@ export class DuplicateIds {
       const margin = host === null ? 0 : evidenceFor(newcomer) - evidenceFor(incumbent);
       if (margin < 0 && incumbent.isOpen) {
         incumbent.isAtConfiguredAddress = true;
-        this.warn(id, newcomer, incumbent);
+        this.onRivalClaim(id, newcomer, incumbent);
         newcomer.destroy();
       } else {
         newcomer.isAtConfiguredAddress = margin > 0;
@@ -77,15 +77,21 @@ export class DuplicateIds {
     this.cancellations.set(id, cancel);
   }
 
-  warn(id: ServerId, newcomer: ElectionConnection, incumbent: ElectionConnection): void {
+  onClosedByPeer(id: ServerId): void {
+    this.rivalClaims.delete(id);
+  }
+
+  onRivalClaim(id: ServerId, newcomer: ElectionConnection, incumbent: ElectionConnection): void {
     const nowMs = this.world.clock.monotonicMs();
-    if (nowMs < (this.lastWarningsMs.get(id) ?? Number.NEGATIVE_INFINITY) + WARNING_INTERVAL_MS) return;
-    this.lastWarningsMs.set(id, nowMs);
+    const previous = this.rivalClaims.get(id) ?? { count: 0, lastMs: Number.NEGATIVE_INFINITY };
+    if (nowMs - previous.lastMs < RETRIES.minIntervalMs) return;
+    const count = nowMs - previous.lastMs > RETRIES.maxIntervalMs ? 1 : previous.count + 1;
+    this.rivalClaims.set(id, { count, lastMs: nowMs });
+    if (count !== RETRIES.count) return;
     const listens = newcomer.advertised.slice(0, 1).map((address) => ` (listening on ${formatAddress(address)})`);
     this.world.log.warn(
       `${formatAddress(newcomer.remote)}${listens.join('')} claims to be server ${id}, which is already connected at ` +
-        `${formatAddress(incumbent.remote)}; preferring the server at the configured address. If this repeats, two ` +
-        'servers may have the same myid',
+        `${formatAddress(incumbent.remote)}; two servers may have the same myid`,
     );
   }
 

@@ -3,6 +3,7 @@
  * The limit on unknown servers and the check for a duplicate `myid` are Zoowalk's own.
  */
 import type { Connection } from '#00-introduction/world.js';
+import { hex } from '#06-network-protocol/ids.js';
 import { type ServerId, serverId } from '#14-leader-election/servers/server-id.js';
 import { acceptClaim } from '#15-fast-leader-election/connections/peer-identity.js';
 import { isResponding, isSilent } from '#17-leader/health/duplicate-learner.js';
@@ -39,7 +40,7 @@ export class LearnerAdmission {
     if (protocolVersion < PROTOCOL_VERSION)
       throw new ChannelError(`uses protocol version 0x${protocolVersion.toString(16)}, from before ZooKeeper 3.4`);
     if (configVersion > latest.version)
-      throw new ChannelError(`has a newer configuration: version ${configVersion}, this server has ${latest.version}`);
+      throw new ChannelError(`has a newer configuration: 0x${hex(configVersion)}, not 0x${hex(latest.version)}`);
     if (!acceptClaim(connection, id))
       throw new ChannelError(`claims to be server ${id}, but its certificate does not name that server`);
     if (!allMembers.has(id) && others.filter((other) => !allMembers.has(other.id)).length >= MAX_NON_MEMBERS)
@@ -79,7 +80,7 @@ export class LearnerAdmission {
 
 /** Why a server's older connection is closed. */
 export const replacedError = ({ remoteText }: QuorumChannel): ChannelError =>
-  new ChannelError(`opened a new connection from ${remoteText}. If this repeats, two servers may have the same myid`);
+  new ChannelError(`opened a new connection from ${remoteText}`);
 
 const duplicateIdError = (id: ServerId, detail: string): ChannelError =>
   new ChannelError(`claims to be server ${id}, ${detail}; two servers may have the same myid`);

@@ -6,7 +6,11 @@ import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
 import type { PeerEvent } from '#simulator/cluster/ensemble/peer-event.js';
-import { QUORUM_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import {
+  QUORUM_PORT,
+  SimulatedEnsemble,
+  type SimulatedMember,
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { encodeLearnerInfo, encodeRawPacket } from '#tests/fixtures/raw-packets.js';
 import { proves } from '#tests/harness/proves.js';
 
@@ -102,4 +106,24 @@ test.each([1, 3])('server %i can move to another address while its old connectio
   const moved = await startClone(zoo, id, 'clone');
   await zoo.simulation.runFor(2 * TICK_MS);
   expect(moved.server).toBeTruthy();
+});
+
+test.each([1, 2, 3])('restarts behind a proxy are not taken for a clone (seed %i)', async (seed) => {
+  const zoo = new SimulatedEnsemble({ seed });
+  const startBehindProxy = (member: SimulatedMember) => {
+    if (!member.machine.isRunning) member.machine.restart();
+    const { network } = member.machine.world;
+    const listen = network.listen.bind(network);
+    network.listen = (address, accept) =>
+      listen(address, (connection) => accept(Object.assign(connection, { remote: { host: 'proxy', port: 1 } })));
+    return member.start();
+  };
+  await zoo.settle(Promise.all(zoo.members.map(startBehindProxy)));
+  for (const member of [...zoo.members, ...zoo.members]) {
+    await zoo.simulation.runFor(4000);
+    member.crash();
+    await zoo.settle(startBehindProxy(member));
+  }
+  await zoo.simulation.runUntil(() => zoo.members.every(({ server }) => server));
+  for (const id of [1, 2, 3]) expect(logOf(zoo, id)).not.toContain('myid');
 });
