@@ -2,7 +2,7 @@
  * Wires Fast Leader Election to a peer: builds the election and its connection manager from the peer's configuration.
  */
 import type { World } from '#00-introduction/world.js';
-import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { ownServerOf, type PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { quorumHandshakeTimeoutMs } from '#08-cluster-startup/config/peer-config.js';
 import type { Election } from '#08-cluster-startup/role.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
@@ -41,9 +41,9 @@ export function createFastLeaderElection(peer: FastElectingPeer): Election {
 
 function connectionOptions(electingPeer: FastElectingPeer): QuorumCnxOptions {
   const { world, id, membership, configuration, lastVerifiedVotesMs } = electingPeer;
-  const { peer, server, quorum } = configuration;
+  const { peer, server } = configuration;
   // A joining or removed server appears only in its own configuration, but it must still be reachable.
-  const self = membership.committed.allMembers.get(id) ?? quorum.allMembers.get(id);
+  const self = membership.committed.allMembers.get(id) ?? ownServerOf(configuration);
   return {
     id,
     electionAddresses: self?.addresses.map(({ election }) => election) ?? [],

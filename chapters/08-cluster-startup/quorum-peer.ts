@@ -26,6 +26,7 @@ import { createFastLeaderElection } from '#08-cluster-startup/peer-election.js';
 import { PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
 import type { Election, Roles } from '#08-cluster-startup/role.js';
 import type { MemberStatus } from '#08-cluster-startup/status/member-status.js';
+import { OutageDiagnosis } from '#08-cluster-startup/status/outage-diagnosis.js';
 import { auditServerEvent } from '#12-request-processors/audit/audit-log.js';
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
@@ -43,6 +44,7 @@ import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import { MemberMetrics } from '#29-zab/member/member-metrics.js';
 import type { Database } from '#32-storage/database.js';
+import { disabledTtlError } from '#32-storage/startup/disabled-ttl.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
 
 export interface QuorumPeerOptions {
@@ -67,6 +69,8 @@ export class QuorumPeer implements ElectingPeer {
   readonly failed: Promise<Error>;
   /** Ends this server's leadership on request, and remembers how it ended until the next election is over. */
   readonly stepDown: StepDown;
+  /** Logs why this server does not serve. */
+  readonly diagnosis: OutageDiagnosis;
   /** When each member last voted from its configured address. It helps a leader tell apart two servers with one ID. */
   readonly lastVerifiedVotesMs = new Map<ServerId, number>();
   /** The epoch in each voter's last vote. It helps a leader notice that a server has data that its quorum has lost. */
@@ -104,6 +108,7 @@ export class QuorumPeer implements ElectingPeer {
     });
     this.membership = this.reconfiguration.membership;
     this.missingData = new MissingData(world, configuration.server);
+    this.diagnosis = new OutageDiagnosis(world.log, this, () => this.reconfiguration.files);
     this.stepDown = new StepDown(world.log);
     this.failed = new Promise((resolve) => {
       this.reportFailure = resolve;
@@ -159,6 +164,8 @@ export class QuorumPeer implements ElectingPeer {
       world.log.info(
         `server ${id} of ${size}, ${role}, with zxid 0x${hex(lastAppendedZxid)} and epoch ${epochs.current}`,
       );
+      const ttlError = disabledTtlError(database);
+      if (ttlError) world.log.warn(`${ttlError.message}; this server stops if it is elected`);
       this.installNotServingServer();
       this.stateMachine.run().catch((error) => this.fail(error));
       auditServerEvent(world.log, server, 'serverStart', 'success');
@@ -277,6 +284,7 @@ export class QuorumPeer implements ElectingPeer {
       onEpochEstablished: (epoch) => {
         this.establishedEpoch = epoch;
         metrics.onStartServing(this.state === 'leading');
+        this.diagnosis.onServing();
         this.missingData.onSynchronized();
         database.snapshotter.takeIfManyLogs();
       },
@@ -346,6 +354,9 @@ export class QuorumPeer implements ElectingPeer {
     if (vote.leader === this.id) this.disloyalVoterCheck.onStartLeading();
     else this.memberRestore.abort(`Server ${vote.leader} was elected instead`);
     this.stateMachine.elected(vote);
+    // Such a server could not lead, and would win every election again.
+    const ttlError = vote.leader === this.id ? disabledTtlError(this.database) : null;
+    if (ttlError) this.fail(ttlError);
   }
 
   /** Called when another server's vote shows that this server has missed a change of membership. */

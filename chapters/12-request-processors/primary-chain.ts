@@ -10,7 +10,6 @@
  */
 import type { Clock, Log, Random } from '#00-introduction/world.js';
 import type { TxnResult } from '#01-data-model/apply-txn.js';
-import { looksLikeTtl } from '#01-data-model/znode/ephemeral-owner.js';
 import { hex, NO_SESSION, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction } from '#06-network-protocol/transactions/txn.js';
@@ -28,7 +27,7 @@ import { createInternalRequest, type Request } from '#12-request-processors/requ
 import type { ChainOwner, RequestChain, RoleReport } from '#12-request-processors/request-chain.js';
 import { ExpiredSessions } from '#12-request-processors/sessions/expired-sessions.js';
 import type { Database } from '#32-storage/database.js';
-import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { disabledTtlError } from '#32-storage/startup/disabled-ttl.js';
 
 export interface PrimarySettings extends ContainerSettings, Pick<PrimaryState, 'closeSessionTxnEnabled'> {
   readonly tickTimeMs: number;
@@ -199,15 +198,10 @@ export class PrimaryChain implements RequestChain {
 
   /** Apache's data can contain ephemeral nodes without a session, if the session closed while one was being created. */
   private closeOrphanedSessions(): void {
-    const { tree } = this.dependencies.database;
-    const orphaned = [...tree.ephemeralOwners()].filter((id) => !this.sessions.get(id));
-    const ttl = orphaned.find(looksLikeTtl);
-    if (ttl !== undefined) {
-      const [path] = tree.ephemerals(ttl);
-      throw new RecoveryError(
-        `${path} is a TTL node: set extendedTypesEnabled=true, or it would be deleted as an orphaned ephemeral node`,
-      );
-    }
+    const { database } = this.dependencies;
+    const ttlError = disabledTtlError(database);
+    if (ttlError) throw ttlError;
+    const orphaned = [...database.tree.ephemeralOwners()].filter((id) => !this.sessions.get(id));
     for (const id of orphaned) this.submitCloseSession({ id, timeoutMs: 0, isClosing: true, owner: null });
   }
 

@@ -55,13 +55,17 @@ export const parseDynamicConfig = (path: string, text: string, options: QuorumOp
 
 /** Where a starting server found its membership. */
 export interface MembershipSource {
-  /** The server list in zoo.cfg or its dynamic file. */
+  /** zoo.cfg or its dynamic file, and the server list in it. */
+  readonly name: string;
   readonly listed: QuorumVerifier;
   /** Whether the command line sets part of that list, which would then conflict with a rewritten zoo.cfg. */
   readonly isOverridden: boolean;
   /** Whether `dataDir` has a membership file, and whether that takes precedence over the list. */
   readonly membershipFile: 'absent' | 'outdated' | 'current';
 }
+
+/** The file that holds each configuration. */
+export type MembershipFiles = Readonly<Record<'committed' | 'proposed', string>>;
 
 export interface ConfigurationOwner {
   readonly id: ServerId;
@@ -96,6 +100,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
   private proposed: QuorumVerifier | null;
   /** See `MembershipSource`. */
   private listed: QuorumVerifier;
+  private listName: string;
   private membershipFile: MembershipSource['membershipFile'];
   /** Whether this server has ever been a member of a committed configuration. */
   private isMember: boolean;
@@ -110,11 +115,17 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
     this.committed = owner.committed;
     this.proposed = owner.proposed;
     this.listed = owner.source?.listed ?? owner.committed;
+    this.listName = owner.source?.name ?? owner.zooCfg;
     this.membershipFile = owner.source?.membershipFile ?? 'absent';
     this.isMember = owner.committed.version > 0n;
     // The last process may have died between the rename of the proposal's file and the fsync of its directory.
     const directory = this.membershipFile === 'current' ? owner.dataDir : parentDirectory(owner.zooCfg);
     if (owner.proposed !== null) void this.enqueue(() => disk.syncDirectoryAsync(directory));
+  }
+
+  get files(): MembershipFiles {
+    if (this.membershipFile === 'current') return { committed: this.membershipPath, proposed: this.membershipPath };
+    return { committed: this.listName, proposed: nextConfigPath(this.owner.zooCfg) };
   }
 
   saveProposed(configuration: QuorumVerifier): void {
@@ -223,6 +234,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
     await this.write(dynamic, serverLinesOf(configuration));
     await this.editStaticConfig(dynamic, configuration);
     this.listed = configuration;
+    this.listName = dynamic;
     if (isNextInUse && this.proposed === null) await this.removeNextConfig();
     return true;
   }

@@ -160,8 +160,8 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
     requireKeyStores(QUORUM_TLS_SETTINGS, quorumTls, tlsEntry?.label ?? 'sslQuorum');
   }
   const dataDir = deps.absolutePath(requireDataDir(entries));
-  const myId: ServerId = readMyId(deps.disk, dataDir, list.quorum, list.name);
-  const { config, warnings } = readServer(list.quorum.allMembers.get(myId));
+  const myId: ServerId = readMyId(deps.disk, dataDir, list);
+  const { config, warnings } = readServer(ownServerOf({ myId, quorum: list.quorum, membershipSource: list.source }));
   if (config.extendedTypesEnabled && myId > MAX_ID_WITH_EXTENDED_TYPES) {
     throw new ConfigError(
       `${dataDir}/myid, line 1 is ${myId}, but must be at most ${MAX_ID_WITH_EXTENDED_TYPES} with extendedTypesEnabled=true`,
@@ -189,6 +189,14 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
   };
 }
 
+/** This server's line at startup. That of a removed server is only in zoo.cfg or its dynamic file. */
+export function ownServerOf(
+  configuration: Pick<PeerConfiguration, 'myId' | 'quorum' | 'membershipSource'>,
+): QuorumServer | undefined {
+  const { myId, quorum, membershipSource } = configuration;
+  return quorum.allMembers.get(myId) ?? membershipSource?.listed.allMembers.get(myId);
+}
+
 /**
  * Reads only the server list and `myid`, for tools that do not start the server.
  * @returns null for a standalone server
@@ -197,7 +205,7 @@ export function readConfiguration(sources: ConfigSources, deps: ConfigDependenci
 export function readMemberId(sources: ConfigSources, deps: ConfigDependencies): ServerId | null {
   const entries = readConfigEntries(sources);
   const { list, isMember } = readMembership(sources, entries, deps);
-  return isMember ? readMyId(deps.disk, deps.absolutePath(requireDataDir(entries)), list.quorum, list.name) : null;
+  return isMember ? readMyId(deps.disk, deps.absolutePath(requireDataDir(entries)), list) : null;
 }
 
 /**
@@ -303,11 +311,13 @@ function ensembleWarnings(
   } else if (quorum instanceof QuorumMaj && voters % 2 === 0) {
     warnings.push(`${name}: ${voters} voting servers tolerate no more failures than ${voters - 1}`);
   }
-  const role = quorum.allMembers.get(myId)?.role ?? 'participant';
+  const role = quorum.allMembers.get(myId)?.role;
   const peerType = parsed.entries.get('peerType');
   const hasDynamicFile = parsed.entries.get('dynamicConfigFile') !== undefined;
   // With a dynamic configuration file, `peerType` is not expected to be set.
-  if (peerType ? peer.peerType !== role : role === 'observer' && !hasDynamicFile) {
+  if (role === undefined) {
+    warnings.push(`${name}: a reconfig has removed server.${myId}, so it has no vote until a reconfig adds it again`);
+  } else if (peerType ? peer.peerType !== role : role === 'observer' && !hasDynamicFile) {
     const prefix = peerType ? `${peerType.label} is ${peer.peerType}` : `${name}: peerType is not set`;
     warnings.push(
       `${prefix}, but the server.${myId} line declares ${role === 'observer' ? 'an observer' : 'a participant'} and takes precedence`,

@@ -8,14 +8,18 @@ import type { World } from '#00-introduction/world.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { NO_PORT } from '#07-standalone-startup/config/server-config.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
-import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { ownServerOf, type PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { ReconfigurableElection } from '#08-cluster-startup/extensions/reconfigurable-election.js';
 import type { Election } from '#08-cluster-startup/role.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
-import { ConfigurationFiles, type QueuedConfigurationStore } from '#25-production-ensemble/configuration-files.js';
+import {
+  ConfigurationFiles,
+  type MembershipFiles,
+  type QueuedConfigurationStore,
+} from '#25-production-ensemble/configuration-files.js';
 import { Membership } from '#25-production-ensemble/membership.js';
 import { retireMembershipFile } from '#25-production-ensemble/reconfig/membership-file.js';
 import { formatAddress } from '#runtime/network-error.js';
@@ -54,6 +58,11 @@ export class PeerReconfiguration {
     this.store = this.createStore();
     const { quorum, lastSeenQuorum } = configuration;
     this.membership = new Membership(quorum, lastSeenQuorum, this.store, (previous) => this.onConfigChange(previous));
+  }
+
+  get files(): MembershipFiles {
+    const { store } = this;
+    return store instanceof ConfigurationFiles ? store.files : { committed: 'the server list', proposed: 'memory' };
   }
 
   /** Call at startup, once the data directory is known to be this server's. */
@@ -143,12 +152,12 @@ export class PeerReconfiguration {
 
   /** Called when a new configuration is committed. It may give this server new addresses. */
   private onConfigChange(previous: QuorumVerifier): void {
-    const { myId, quorum } = this.configuration;
+    const { myId } = this.configuration;
     const oldServer = previous.allMembers.get(myId);
     const newServer = this.membership.committed.allMembers.get(myId);
     if (!newServer) return;
     if (newServer.clientAddress !== null) void this.peer.cnxns.reconfigure(newServer.clientAddress);
-    const electionAddressKey = (server = quorum.allMembers.get(myId)): string =>
+    const electionAddressKey = (server = ownServerOf(this.configuration)): string =>
       (server?.addresses ?? []).map(({ election }) => formatAddress(election)).join();
     // A looking server restarts its election anyway.
     if (electionAddressKey(oldServer) !== electionAddressKey(newServer) && !this.peer.isLooking())

@@ -63,7 +63,7 @@ export function readServerList(
   const { disk, absolutePath, options, configFile } = context;
   const listed = readListedServers(entries, parsed, context);
   const isOverridden = [...entries.options.keys()].some((key) => isQuorumKey(key) || key === 'dynamicConfigFile');
-  const source: MembershipSource = { listed: listed.quorum, isOverridden, membershipFile: 'absent' };
+  const source: MembershipSource = { name: listed.name, listed: listed.quorum, isOverridden, membershipFile: 'absent' };
   const list: ServerList = { ...listed, source, lastSeenQuorum: null, warnings: [] };
   if (configFile === null || listed.quorum.allMembers.size === 0) return list;
 

@@ -26,7 +26,7 @@ export class ExtendedElection extends FastLeaderElection {
 
   protected override beginAttempt(attempt: ElectionAttempt): void {
     this.probe = new Probe(this.peer.stepDown?.hasLostQuorum);
-    this.reconnector = new Reconnector(this.world.clock, this.electorate, this.connections);
+    this.reconnector = new Reconnector(this.world.clock, this.electorate, this.connections, this.peer.diagnosis);
     super.beginAttempt(attempt);
   }
 
@@ -37,6 +37,7 @@ export class ExtendedElection extends FastLeaderElection {
 
   protected override finishElection(round: ElectionRound, winner: Vote, outcome: 'elected' | 'joined'): void {
     this.lastElection = { leader: winner.leader, votes: round.votes };
+    if (this.reconnector) this.peer.diagnosis?.onElected(winner, this.reconnector.responses);
     super.finishElection(round, winner, outcome);
   }
 
@@ -44,6 +45,7 @@ export class ExtendedElection extends FastLeaderElection {
 
   /** A server whose configuration is out of date adopts the sender's, which shuts this election down and starts another. */
   protected override process(sender: ServerId, notification: Notification): void {
+    if (this.electorate.isVoter(sender)) this.reconnector?.responses.set(sender, notification);
     if (this.attempt) this.adoptConfigs(this.attempt, sender, notification);
     if (!this.isShutDown) super.process(sender, notification);
   }
@@ -57,10 +59,7 @@ export class ExtendedElection extends FastLeaderElection {
   }
 
   protected override onNotification(attempt: ElectionAttempt, sender: ServerId, vote: Vote): void {
-    if (this.electorate.isVoter(sender)) {
-      this.reconnector?.onResponse(sender);
-      if (this.probe.releaseVote(vote)) this.sendNotifications(attempt);
-    }
+    if (this.electorate.isVoter(sender) && this.probe.releaseVote(vote)) this.sendNotifications(attempt);
     if (this.joiners.needsCandidate(sender, vote)) {
       // There is no vote to count yet. The sender ignores candidates from earlier rounds, so catch up with its round.
       if (vote.electionEpoch > attempt.round.electionEpoch) this.restart(attempt, vote.electionEpoch);

@@ -4,6 +4,8 @@
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import type { Notification } from '#15-fast-leader-election/notification.js';
+import type { ElectionDiagnosis } from '#15-fast-leader-election/peer/electing-peer.js';
 import type { Electorate } from '#15-fast-leader-election/peer/electorate.js';
 import type { ElectionConnections } from '#15-fast-leader-election/quorum-cnx-manager.js';
 
@@ -12,20 +14,18 @@ const RECONNECT_INTERVAL_MS = 5000;
 
 /** Runs from its construction until `stop`. */
 export class Reconnector {
-  private readonly respondedVoters = new Set<ServerId>();
+  /** The last notification of each voter that has responded. */
+  readonly responses = new Map<ServerId, Notification>();
   private timer: Timer;
 
-  constructor(clock: Clock, electorate: Electorate, connections: ElectionConnections) {
+  constructor(clock: Clock, electorate: Electorate, connections: ElectionConnections, diagnosis?: ElectionDiagnosis) {
     const reconnect = (): void => {
-      for (const voter of electorate.otherVoters) if (!this.respondedVoters.has(voter)) connections.disconnect(voter);
+      for (const voter of electorate.otherVoters) if (!this.responses.has(voter)) connections.disconnect(voter);
+      diagnosis?.onStalled(new Map([...this.responses].filter(([voter]) => connections.isConnectedTo(voter))));
       connections.connectAll();
       this.timer = clock.schedule(RECONNECT_INTERVAL_MS, reconnect);
     };
     this.timer = clock.schedule(RECONNECT_INTERVAL_MS, reconnect);
-  }
-
-  onResponse(voter: ServerId): void {
-    this.respondedVoters.add(voter);
   }
 
   stop(): void {

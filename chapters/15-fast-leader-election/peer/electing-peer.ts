@@ -4,9 +4,17 @@ import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
+import type { Notification } from '#15-fast-leader-election/notification.js';
 
 /** The zxid of a server whose data is missing. Its vote does not count. */
 export const UNKNOWN_ZXID = zxid(-1n);
+
+/** Both methods get the last notification of each voter that has responded in this election. */
+export interface ElectionDiagnosis {
+  /** Called every few seconds during an election. */
+  onStalled(heard: ReadonlyMap<ServerId, Notification>): void;
+  onElected(winner: Vote, heard: ReadonlyMap<ServerId, Notification>): void;
+}
 
 /** @apache quorum.QuorumPeer */
 export interface ElectingPeer {
@@ -38,6 +46,7 @@ export interface ElectingPeer {
   processProposedConfig?(config: string): void;
   /** The election records here the epoch in the vote of each looking voter that it replies to. */
   readonly lastVotedEpochs?: Map<ServerId, bigint>;
+  readonly diagnosis?: ElectionDiagnosis;
   /** True if the server stepped down voluntarily and must be reelected, so every voter has to receive its vote. */
   readonly seeksReelection?: boolean;
   /** Whether the server stepped down because it did not hear from a quorum, so it may be unable to receive. */

@@ -8,7 +8,6 @@ import { hex } from '#06-network-protocol/ids.js';
 import { decodeConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { type PeerConfiguration, readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { formatQuorumServer } from '#14-leader-election/servers/quorum-server.js';
-import { MEMBERSHIP_FILE } from '#25-production-ensemble/reconfig/membership-file.js';
 import { replaceFile } from '#runtime/atomic-file.js';
 
 export const ZOO_CFG = '/conf/zoo.cfg';
@@ -60,19 +59,14 @@ export function writeInitialConfig(disk: Disk, { myId, quorum, quorumOptions, se
 }
 
 /**
- * A removed server cannot restart, because its configuration does not list it. This acts as the operator and adds it
+ * A removed server cannot restart if it has rewritten its dynamic file. This acts as the operator and adds it
  * back as an observer, so that it can follow the leader and wait for a later reconfiguration.
  */
-function rejoinAsObserver(disk: Disk, zooCfg: string, { myId, quorum, server }: PeerConfiguration): void {
+function rejoinAsObserver(disk: Disk, zooCfg: string, { myId, quorum }: PeerConfiguration): void {
   const self = quorum.allMembers.get(myId);
   if (!self) return;
   const line = `server.${myId}=${formatQuorumServer({ ...self, role: 'observer' })}`;
   const [, dynamic = ''] = /^dynamicConfigFile=(.*)$/m.exec(zooCfg) ?? [];
   const list = decodeConfigFile(disk.readFile(dynamic));
   if (!list.includes(`server.${myId}=`)) replaceFile(disk, dynamic, Buffer.from(`${list.trimEnd()}\n${line}\n`));
-  // After a disk error, the membership may be in this file instead.
-  const path = `${server.dataDir}/${MEMBERSHIP_FILE}`;
-  const saved: { committed: string[] } | null = disk.exists(path) ? JSON.parse(String(disk.readFile(path))) : null;
-  if (saved && !saved.committed.join().includes(`server.${myId}=`))
-    replaceFile(disk, path, Buffer.from(JSON.stringify({ ...saved, committed: [line, ...saved.committed] })));
 }
