@@ -12,9 +12,7 @@ import type { FourLetterWords } from '#07-standalone-startup/connection/four-let
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { auditServerEvent } from '#12-request-processors/audit/audit-log.js';
-import { BlockingFlush } from '#12-request-processors/flush/blocking-flush.js';
 import { TunedSyncProcessor } from '#12-request-processors/flush/tuned-sync-processor.js';
-import { closeSession, createSession } from '#12-request-processors/operations/session.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import { PrimaryChain } from '#12-request-processors/primary-chain.js';
 import type { Request } from '#12-request-processors/request.js';
@@ -27,8 +25,6 @@ import { incompleteFuzzySnapshotError } from '#32-storage/startup/recovery-error
 
 /** The server ID, which is encoded in session IDs. */
 const SERVER_ID = 1n;
-
-const MAX_CONNECTIONS_FOR_BLOCKING_SYNC = 4;
 
 export interface ServerOptions {
   /** The four-letter words that the server supports. Default: none. */
@@ -150,8 +146,11 @@ export class StandaloneServer {
   private async close(): Promise<void> {
     if (this.zkServer !== null) auditServerEvent(this.world.log, this.config, 'serverStop', 'invoked');
     this.zkServer?.stop();
+    this.syncProcessor?.stop();
     await this.cnxns.close();
     await this.pendingRestore.catch(() => {});
+    // A commit in flight may be creating a log file, which must not be left without a header.
+    await this.database?.whenCommitEnds();
     await this.database?.close();
   }
 
@@ -165,18 +164,12 @@ export class StandaloneServer {
   }
 
   private setupRequestProcessors(owner: ChainOwner, database: Database): PrimaryChain {
-    const { cnxns } = this;
     const { clock, log, random } = this.world;
     const dependencies = {
       clock,
       append: ({ txn }: Request): void => {
         if (txn) database.append(txn);
       },
-      blockingFlush: new BlockingFlush(clock, database, {
-        hasConcurrentWork: (request: Request) =>
-          isPipelined(request) || (isSessionOperation(request) && cnxns.size > MAX_CONNECTIONS_FOR_BLOCKING_SYNC),
-        readCount: () => owner.state.stats.reads,
-      }),
       onBatchDone: () => owner.onBatchDone(),
       onFailure: (error: unknown) => owner.fail(error),
     };
@@ -198,10 +191,3 @@ export class StandaloneServer {
     });
   }
 }
-
-/** Whether the client has more than one request in flight. */
-const isPipelined = ({ requester }: Request): boolean => requester !== null && requester.order.length > 1;
-
-/** With many connections, sessions tend to open and close in bursts, which benefit from group commit. */
-const isSessionOperation = ({ operation }: Request): boolean =>
-  operation === createSession || operation === closeSession;

@@ -150,7 +150,6 @@ export class QuorumPeer implements ElectingPeer {
       const settings = {
         ...server,
         maxElementBytes: maxElementBytes(server),
-        isNonBlocking: true,
         // A transaction counts as durable only once the configurations saved before it are.
         barrier: this.reconfiguration.store,
       };

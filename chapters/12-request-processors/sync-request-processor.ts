@@ -5,7 +5,7 @@
  *
  * Invariant: requests are passed on in zxid order, and only after their transactions are durable.
  *
- * A server runs the subclass `TunedSyncProcessor`, which may postpone a flush or block on it.
+ * A server runs the subclass `TunedSyncProcessor`, which may postpone a flush.
  *
  * @apache server.SyncRequestProcessor
  */

@@ -315,7 +315,8 @@ test('a slow subscriber receives coalesced changes', async () => {
   await zoo.settle(writer.deleteRecursive('/app/a'));
   await zoo.settle(writer.ensurePath('/app/a/c'));
   await zoo.settle(writer.setData('/app', 'x'));
-  const many = Array.from({ length: 600 }, (_, i) => `/app/a/${i}`);
+  // The last deletion takes the backlog past the threshold for compaction, however the changes are batched.
+  const many = Array.from({ length: 502 }, (_, i) => `/app/a/${i}`);
   for (const operation of ['create', 'delete'] as const) {
     await zoo.settle(Promise.all(many.map((path) => writer[operation](path))));
     await zoo.simulation.runFor(100);

@@ -87,8 +87,9 @@ export class Database {
     this.history = new TxnHistory(this.committedLog, () =>
       historySources(disk, settings, this.tree, this.txnLog.index),
     );
+    const isMember = settings.barrier !== undefined;
     // An ensemble member may apply a transaction that only the other members have logged so far.
-    const syncLog = async (): Promise<void> => (settings.isNonBlocking ? this.txnLog.commit() : undefined);
+    const syncLog = async (): Promise<void> => (isMember ? this.txnLog.commit() : undefined);
     const source = { directories: settings, data: () => this.data, txnLog: () => this.txnLog, syncLog };
     this.snapshotter = new Snapshotter(world, settings, source);
     this.divergence = new DivergenceCheck(clock, log);
@@ -150,6 +151,11 @@ export class Database {
     const startMs = this.stats.onFsyncStart();
     this.lastFsync = this.txnLog.commit().then(() => this.stats.onFsyncEnd(startMs));
     return this.lastFsync;
+  }
+
+  /** Resolves when the last `commit` has succeeded or failed. */
+  whenCommitEnds(): Promise<void> {
+    return this.lastFsync.catch(() => {});
   }
 
   /**

@@ -33,6 +33,10 @@ function resetSimulation(settings: Partial<TxnLogSettings> = {}, seed = 1): void
 
 const commit = (): Promise<void> => simulation.settle(log.commit());
 
+/** Runs until the first entry has been written, which is when its fsync starts. */
+const untilFirstFsync = () =>
+  simulation.runUntil(() => (machine.disk.currentBytes(`${DIRECTORY}/log.1`)?.length ?? 0) > HEADER_BYTES);
+
 async function write(...transactions: Transaction[]): Promise<void> {
   for (const transaction of transactions) log.append(transaction);
   await commit();
@@ -109,6 +113,7 @@ describe('a commit', () => {
   test('leaves transactions appended during its fsync to the next commit', async () => {
     log.append(transaction(1));
     const first = log.commit();
+    await untilFirstFsync();
     log.append(transaction(2));
     await simulation.settle(first);
     expect(files()).toEqual({ 'log.1': [1] });
@@ -167,6 +172,7 @@ describe('rolling the log', () => {
   test('does not disturb an fsync in flight', async () => {
     log.append(transaction(1));
     const first = log.commit();
+    await untilFirstFsync();
     log.roll();
     log.append(transaction(2));
     await simulation.settle(first);
@@ -338,6 +344,7 @@ describe('a closed log', () => {
   test('completes the fsync in flight', async () => {
     log.append(transaction(1));
     const commits = log.commit();
+    await untilFirstFsync();
     log.close();
     log.close();
     expect(await failureOf(commits)).toBeNull();
@@ -378,9 +385,7 @@ test('any sequence of appends, commits and rolls keeps all committed transaction
   );
 });
 
-describe('a non-blocking log', () => {
-  beforeEach(() => resetSimulation({ isNonBlocking: true }));
-
+describe('a log that commits asynchronously', () => {
   function append(zxid: number, dataBytes?: number): void {
     const txn = transaction(zxid, dataBytes);
     log.appendSerialized({ zxid: txn.header.zxid, bytes: encodeTransaction(txn) });
@@ -426,7 +431,7 @@ describe('a non-blocking log', () => {
 
 test('after a power loss at any moment, the log is a prefix that includes every acknowledged transaction', async () => {
   for (let seed = 0; seed < 300; seed++) {
-    resetSimulation({ preAllocSizeBytes: 1024, isNonBlocking: seed >= 150 }, seed);
+    resetSimulation({ preAllocSizeBytes: 1024 }, seed);
     let acknowledged = 0;
     let appended = 0;
     simulation.schedule(simulation.random.integer(30), () => machine.crash());

@@ -35,12 +35,7 @@ export interface TxnLogSettings {
   readonly preAllocSizeBytes: number;
   /** The log rolls when a file exceeds this size. If it is absent, 0 or less, only `roll` starts a new file. */
   readonly txnLogSizeLimitBytes?: number;
-  /**
-   * Whether `commit` also opens and writes its file off the event loop, as an ensemble member must: on a hung disk those
-   * calls block too. Default: only the fsync is, which saves a hop to the thread pool.
-   */
-  readonly isNonBlocking?: boolean;
-  /** What a non-blocking commit waits for. Default: nothing. */
+  /** What `commit` waits for. Every ensemble member has one, and a standalone server has none. */
   readonly barrier?: WriteBarrier;
 }
 
@@ -55,7 +50,7 @@ export class TxnLog {
   /** Keeps the file filled with zeros ahead of its last entry, so that most fsyncs have no new file size to persist. */
   private readonly padding: FilePadding;
   private file: DiskFile | null = null;
-  /** The last non-blocking commit, while it is in flight. */
+  /** The last `commit`, while it is in flight. */
   private inFlight: Promise<unknown> | null = null;
   /** Where the next entry goes in the current file. */
   private endBytes = 0;
@@ -94,7 +89,7 @@ export class TxnLog {
     return this.pending.sizeBytes;
   }
 
-  /** Whether a non-blocking commit is in flight. */
+  /** Whether a `commit` is in flight. */
   get isCommitting(): boolean {
     return this.inFlight !== null;
   }
@@ -105,18 +100,27 @@ export class TxnLog {
   }
 
   /**
-   * Writes and fsyncs the appended transactions.
+   * Writes and fsyncs the appended transactions. Every step runs off the event loop, because on a stalled disk even
+   * opening a file or writing to it can hang.
    * @throws the disk's error (as a rejection), from this call and every later one
    */
   async commit(): Promise<void> {
     try {
-      if (this.settings.isNonBlocking) await this.commitSerially();
-      else {
-        await this.sync(this.writePending());
-        this.hasUnsyncedWrites = false;
-      }
+      await this.commitSerially();
     } catch (error) {
       throw this.recordFailure(error);
+    }
+  }
+
+  /** Each commit writes where the previous one ended, so they run one at a time. */
+  private async commitSerially(): Promise<void> {
+    while (this.inFlight) await this.inFlight;
+    try {
+      this.inFlight = this.writePending().then((file) => this.sync(file));
+      await this.inFlight;
+      this.hasUnsyncedWrites = false;
+    } finally {
+      this.inFlight = null;
     }
   }
 
@@ -125,20 +129,6 @@ export class TxnLog {
     const synced = this.settings.forceSync ? file.sync() : undefined;
     const padded = this.padding.padFile(file, this.endBytes);
     return padded === null ? synced : Promise.all([synced, padded]);
-  }
-
-  /** Like `commit`, but blocks the event loop. That is cheaper when the disk is fast and the server is otherwise idle. */
-  commitNow(): void {
-    invariant('one-log-commit-at-a-time', this.inFlight === null);
-    try {
-      const file = this.writePending();
-      if (file === null) return;
-      this.padding.padFileNow(file, this.endBytes);
-      if (this.settings.forceSync) file.syncNow();
-      this.hasUnsyncedWrites = false;
-    } catch (error) {
-      throw this.recordFailure(error);
-    }
   }
 
   /** Discards the pending entries and makes every later commit fail. */
@@ -168,16 +158,24 @@ export class TxnLog {
     return this.failure;
   }
 
-  /** Returns the file to fsync, or null if nothing has been written yet. */
-  private writePending(): DiskFile | null {
+  /**
+   * Transactions that are appended meanwhile may have to wait for the next commit.
+   * @returns the file to fsync, or null if nothing has been written yet
+   */
+  private async writePending(): Promise<DiskFile | null> {
+    const { barrier } = this.settings;
+    while (barrier?.pending) await barrier.pending;
     if (this.failure) throw this.failure;
-    const { firstZxid } = this.pending;
+    const { firstZxid, sizeBytes } = this.pending;
     if (firstZxid === null) return this.file;
     this.rollIfDue();
-    const file = this.file ?? this.openFile(firstZxid);
-    while (this.pending.firstZxid !== null) {
+    const file = this.file ?? (await this.openFile(firstZxid));
+    const targetBytes = this.endBytes + sizeBytes;
+    while (this.endBytes < targetBytes) {
+      // The slice may include transactions that were appended after this commit began.
+      while (barrier?.pending) await barrier.pending;
       const { bytes, positionBytes } = this.nextSlice(file);
-      file.writeNow(bytes, positionBytes);
+      await file.write(bytes, positionBytes);
     }
     return file;
   }
@@ -207,11 +205,11 @@ export class TxnLog {
     return txnLogSizeLimitBytes > 0 && this.endBytes > txnLogSizeLimitBytes;
   }
 
-  private openFile(firstZxid: Zxid): DiskFile {
-    const file = this.startFile(this.disk.open(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
+  private async openFile(firstZxid: Zxid): Promise<DiskFile> {
+    const file = this.startFile(await this.disk.openAsync(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
     // Write the header immediately: Apache ZooKeeper before 3.9.3 cannot start if a crash leaves a log without one.
-    file.writeNow(txnLogHeader(), 0);
-    this.disk.syncDirectory(this.directory);
+    await file.write(txnLogHeader(), 0);
+    await this.disk.syncDirectoryAsync(this.directory);
     this.isFileLinked = true;
     return file;
   }
@@ -232,43 +230,39 @@ export class TxnLog {
     this.file = null;
   }
 
-  // ------------------------------------------------- the same steps off the event loop, for an ensemble member
+  // ------------------------------------------- the same steps on the event loop, for a learner's synchronization
 
-  /** Each commit writes where the previous one ended, so they run one at a time. */
-  private async commitSerially(): Promise<void> {
-    while (this.inFlight) await this.inFlight;
+  /** Like `commit`, but blocks the event loop, so a server must not call it while it has clients. */
+  commitNow(): void {
+    invariant('one-log-commit-at-a-time', this.inFlight === null);
     try {
-      this.inFlight = this.writePendingAsync().then((file) => this.sync(file));
-      await this.inFlight;
+      const file = this.writePendingNow();
+      if (file === null) return;
+      this.padding.padFileNow(file, this.endBytes);
+      if (this.settings.forceSync) file.syncNow();
       this.hasUnsyncedWrites = false;
-    } finally {
-      this.inFlight = null;
+    } catch (error) {
+      throw this.recordFailure(error);
     }
   }
 
-  /** Transactions that are appended meanwhile may have to wait for the next commit. */
-  private async writePendingAsync(): Promise<DiskFile | null> {
-    const { barrier } = this.settings;
-    while (barrier?.pending) await barrier.pending;
+  private writePendingNow(): DiskFile | null {
     if (this.failure) throw this.failure;
-    const { firstZxid, sizeBytes } = this.pending;
+    const { firstZxid } = this.pending;
     if (firstZxid === null) return this.file;
     this.rollIfDue();
-    const file = this.file ?? (await this.openFileAsync(firstZxid));
-    const targetBytes = this.endBytes + sizeBytes;
-    while (this.endBytes < targetBytes) {
-      // The slice may include transactions that were appended after this commit began.
-      while (barrier?.pending) await barrier.pending;
+    const file = this.file ?? this.openFileNow(firstZxid);
+    while (this.pending.firstZxid !== null) {
       const { bytes, positionBytes } = this.nextSlice(file);
-      await file.write(bytes, positionBytes);
+      file.writeNow(bytes, positionBytes);
     }
     return file;
   }
 
-  private async openFileAsync(firstZxid: Zxid): Promise<DiskFile> {
-    const file = this.startFile(await this.disk.openAsync(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
-    await file.write(txnLogHeader(), 0);
-    await this.disk.syncDirectoryAsync(this.directory);
+  private openFileNow(firstZxid: Zxid): DiskFile {
+    const file = this.startFile(this.disk.open(`${this.directory}/${formatLogName(firstZxid)}`, 'create'));
+    file.writeNow(txnLogHeader(), 0);
+    this.disk.syncDirectory(this.directory);
     this.isFileLinked = true;
     return file;
   }

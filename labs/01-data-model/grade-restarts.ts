@@ -36,7 +36,9 @@ interface WorkloadContext {
 }
 
 export async function expectSameTreeAfterRestart(attempt: SimulatedAttempt, workload: Workload): Promise<void> {
-  const zoo = attempt.server({ config: { snapCount: SNAP_COUNT } });
+  const zoo = attempt.server({ config: { snapCount: SNAP_COUNT, dataLogDir: '/datalog' } });
+  // The log has a disk of its own, so that writes stay fast while the snapshot is slow.
+  zoo.machine.disk.mount('/datalog');
   let snapshot: 'none' | 'begun' | 'done' = 'none';
   await zoo.settle(zoo.start());
   const clients = await zoo.settle(Promise.all(['alice', 'bob', 'carol'].map((name) => zoo.connect(name))));

@@ -2,7 +2,6 @@
  * What surrounds the learner's processor in a server: a log, the next processor and the replies. It enforces the contract on
  * every call, also while it is measured, so only a reply that is durable and in order counts.
  */
-import { BlockingFlush } from '#12-request-processors/flush/blocking-flush.js';
 import { TunedSyncProcessor } from '#12-request-processors/flush/tuned-sync-processor.js';
 import { SyncRequestProcessor } from '#12-request-processors/sync-request-processor.js';
 import type { Attempt } from '../runner/checks/attempt.js';
@@ -14,8 +13,8 @@ export interface ServerOptions {
   readonly maxBatchSize?: number;
   /** Whether each write is in the log's buffer before `process`, as on a member of an ensemble. */
   readonly isMember?: boolean;
-  /** Runs the subclass, which then either blocks on some fsyncs or postpones them. */
-  readonly subclass?: 'blocks' | 'postpones' | undefined;
+  /** Runs the subclass, which then flushes at once or, with `flushDelay`, postpones its fsyncs. */
+  readonly subclass?: 'flushes at once' | 'postpones' | undefined;
   /** The fsync that covers this write fails. */
   readonly failingFsync?: number;
   /** The next processor throws on this write. */
@@ -103,7 +102,7 @@ export class ModelServer {
   private createProcessor(): SyncRequestProcessor<number> {
     const { loop: clock, maxBatchSize } = this;
     const { isMember, subclass } = this.options;
-    const log = { commit: () => this.commit(), commitNow: () => this.commitNow() };
+    const log = { commit: () => this.commit() };
     const next = { process: (write: number) => this.apply(write) };
     const dependencies = {
       clock,
@@ -112,10 +111,8 @@ export class ModelServer {
       onFailure: (error: unknown) => this.onFailure(error),
     };
     if (subclass === undefined) return new SyncRequestProcessor(dependencies, { maxBatchSize }, log, next);
-    const load = { hasConcurrentWork: (write: number) => write % 50 === 0, readCount: () => 0 };
-    const blocking = subclass === 'blocks' && { blockingFlush: new BlockingFlush(clock, log, load) };
-    const settings = { maxBatchSize, flushDelayMs: blocking ? 0 : 6, maxWriteQueuePollTimeMs: 2 };
-    return new TunedSyncProcessor({ ...dependencies, ...blocking }, settings, log, next);
+    const settings = { maxBatchSize, flushDelayMs: subclass === 'postpones' ? 6 : 0, maxWriteQueuePollTimeMs: 2 };
+    return new TunedSyncProcessor(dependencies, settings, log, next);
   }
 
   private append(write: number): void {
@@ -128,7 +125,7 @@ export class ModelServer {
 
   private commit(): Promise<void> {
     const { counts, loop } = this;
-    const last = this.startFsync('log.commit()');
+    const last = this.startFsync();
     this.isSyncing = true;
     return new Promise((resolve, reject) => {
       loop.at(loop.nowUs + COSTS_US.fsync, () => {
@@ -146,17 +143,12 @@ export class ModelServer {
     });
   }
 
-  /** It takes no time, because the subclass would stop blocking on a slow disk. */
-  private commitNow(): void {
-    this.counts.durable = this.startFsync('the subclass blocks on an fsync');
-  }
-
   /** @returns the last write that it covers */
-  private startFsync(call: string): number {
+  private startFsync(): number {
     const { received, appended, durable, applied } = this.counts;
     const { maxBatchSize } = this;
     const count = appended - durable;
-    this.record(call);
+    this.record('log.commit()');
     if (this.isStopped) this.violate('no fsync once the processor has stopped', 'an fsync');
     else if (this.isSyncing) this.violate('one fsync at a time', 'a second one');
     else if (this.isInProcess) this.violate('process returns before the flush starts', 'an fsync inside process');

@@ -96,9 +96,9 @@ simulated(
   },
   async (attempt) => {
     const random = new SeededRandom(attempt.seed);
-    const subclass = ([undefined, 'blocks', 'postpones'] as const)[attempt.seed % 3];
+    const subclass = ([undefined, 'flushes at once', 'postpones'] as const)[attempt.seed % 3];
     const hasBacklog = attempt.seed % 12 === 0;
-    const isMember = subclass !== 'blocks' && random.integer(4) === 0;
+    const isMember = random.integer(4) === 0;
     const maxBatchSize = hasBacklog ? 1000 : oneOf(random, [0, 1, 3, 1000]);
     const role = isMember ? 'an ensemble member, which appends each write itself' : 'a standalone server';
     attempt.record(`${role}; maxBatchSize ${maxBatchSize}${subclass ? `; the subclass ${subclass}` : ''}`);

@@ -348,10 +348,7 @@ simulated(
     const { zoo } = attempt;
     const alice = new HandshakeClient(attempt, 'alice');
     const { id, password } = await alice.expectSession();
-    // A recent read makes the server fsync asynchronously, so it handles the next handshake during the fsync.
-    const carol = await zoo.settle(zoo.connect('carol'));
     zoo.machine.disk.faults.syncMs = [200, 300];
-    await zoo.settle(carol.exists('/'));
     attempt.record("the server's disk is slow; alice closes her session");
     alice.peer.send(closeSession(1));
     await zoo.simulation.runFor(10 + attempt.random.integer(100));

@@ -25,7 +25,7 @@ export interface ServerConfig
     PrimarySettings,
     SaslSettings,
     ThrottleSettings,
-    Required<Omit<DatabaseSettings, 'maxElementBytes' | 'isNonBlocking' | 'barrier'>>,
+    Required<Omit<DatabaseSettings, 'maxElementBytes' | 'barrier'>>,
     Pick<HandshakeServer<KnownSession>, 'minSessionTimeoutMs' | 'maxSessionTimeoutMs'> {
   /** 0 picks a free port. With `NO_PORT`, all clients must use TLS. */
   readonly clientPort: number;

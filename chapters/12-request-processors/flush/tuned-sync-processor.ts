@@ -1,5 +1,4 @@
-/** The `SyncRequestProcessor` that a server runs. It may postpone a flush (`FlushDelay`) or block on it (`BlockingFlush`). */
-import type { BlockingFlush } from '#12-request-processors/flush/blocking-flush.js';
+/** The `SyncRequestProcessor` that a server runs. It may postpone a flush (`FlushDelay`). */
 import { FlushDelay, type FlushDelaySettings } from '#12-request-processors/flush/flush-delay.js';
 import type { RequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import {
@@ -11,25 +10,13 @@ import {
 
 export type BatchSettings = BatchLimit & FlushDelaySettings;
 
-export interface TunedSyncDependencies<R> extends SyncDependencies<R> {
-  /** Lets a standalone server with no other work fsync on the event loop, which is faster than on another thread. */
-  readonly blockingFlush?: BlockingFlush<R>;
-}
-
 export class TunedSyncProcessor<R> extends SyncRequestProcessor<R> {
   /** Postpones a flush to collect a larger batch, and then retries it. Null unless a delay is configured. */
   private readonly delay: FlushDelay | null;
-  private readonly blockingFlush: BlockingFlush<R> | undefined;
 
-  constructor(
-    dependencies: TunedSyncDependencies<R>,
-    settings: BatchSettings,
-    log: DurableLog,
-    next: RequestProcessor<R>,
-  ) {
+  constructor(dependencies: SyncDependencies<R>, settings: BatchSettings, log: DurableLog, next: RequestProcessor<R>) {
     super(dependencies, settings, log, next);
     this.delay = settings.flushDelayMs > 0 ? new FlushDelay(dependencies.clock, settings, () => this.flush()) : null;
-    this.blockingFlush = dependencies.blockingFlush;
   }
 
   override process(request: R): void {
@@ -44,34 +31,19 @@ export class TunedSyncProcessor<R> extends SyncRequestProcessor<R> {
 
   protected override flush(): void {
     if (this.isStopped || this.delay?.postpone(this.isBatchFull())) return;
-    if (this.blockingFlush?.accepts(this.queued)) this.flushBlocking(this.blockingFlush);
-    else super.flush();
+    super.flush();
   }
 
-  /** A flush that is postponed or blocks cannot overlap with answering the last batch, so `onFlushed` schedules it. */
+  /** A flush that is postponed cannot overlap with answering the last batch, so `onFlushed` schedules it. */
   protected override startNextFlush(): void {
     if (this.queued.length === 0 || this.delay?.wouldPostpone(this.isBatchFull())) return;
-    if (!this.blockingFlush?.accepts(this.queued)) super.startNextFlush();
+    super.startNextFlush();
   }
 
   protected override onFlushed(batch: readonly R[]): void {
     this.delay?.onFlushed();
     super.onFlushed(batch);
     if (!this.isStopped && this.queued.length > 0) this.scheduleFlush();
-  }
-
-  private flushBlocking(blockingFlush: BlockingFlush<R>): void {
-    this.isScheduled = false;
-    const batch = this.appendNextBatch();
-    try {
-      blockingFlush.commitNow();
-    } catch (error) {
-      this.fail(error);
-      return;
-    }
-    this.delay?.onFlushed();
-    this.forwardBatch(batch);
-    if (this.queued.length > 0) this.scheduleFlush();
   }
 
   private isBatchFull(): boolean {

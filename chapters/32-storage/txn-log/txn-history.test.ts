@@ -77,7 +77,7 @@ test('the end of a long log is found through the index, without reading what com
   const simulation = new Simulation({ seed: 1 });
   const { disk } = simulation.machine('leader').world;
   disk.makeDirectories('/data');
-  const log = new TxnLog(disk, '/data', { forceSync: true, preAllocSizeBytes: 0, isNonBlocking: true });
+  const log = new TxnLog(disk, '/data', { forceSync: true, preAllocSizeBytes: 0 });
   const txns = Array.from({ length: 1200 }, (_, i) => logged(txn(1, i + 1, Buffer.alloc(10_000))));
   for (const each of txns) log.appendSerialized(each);
   await simulation.settle(log.commit());

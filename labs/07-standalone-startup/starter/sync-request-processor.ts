@@ -10,7 +10,7 @@
  * - Every request that is passed on is followed by a call of `onBatchDone`, which may call `process` again.
  * - After `stop` or a failure, no fsync begins and no further batch is passed on. A failure is reported once.
  *
- * A server runs the subclass `TunedSyncProcessor`, which may postpone a flush or block on it. It overrides or uses the
+ * A server runs the subclass `TunedSyncProcessor`, which may postpone a flush. It overrides or uses the
  * public and protected members, so they must keep their names, and do what their comments say. The rest is yours.
  *
  * @apache server.SyncRequestProcessor
@@ -48,7 +48,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
 
   /** The requests that are not in a batch yet, oldest first. */
   protected queued: R[] = [];
-  /** Whether a call of `flush` is pending. The subclass resets it when it flushes by itself. */
+  /** Whether a call of `flush` is pending. */
   protected isScheduled = false;
   /** When the flush that is in flight began; null when there is none. */
   private flushStartMs: number | null = null;
@@ -84,7 +84,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     this.dependencies.clock.schedule(1, () => this.flush());
   }
 
-  /** Starts an fsync for the next batch. The subclass may instead call it later, or flush that batch by itself. */
+  /** Starts an fsync for the next batch. The subclass may postpone the call. */
   protected flush(): void {
     this.isScheduled = false;
     if (!this.isStopped) this.flushAsync();

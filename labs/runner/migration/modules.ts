@@ -8,6 +8,7 @@ export const specifierOf = (module: string): string => `#${module}.js`;
 /** The paths of the modules that only migrated files import. package.json maps them in the same way. */
 export const ADAPTERS: ReadonlyMap<string, string> = new Map([
   ['01-data-model/quota/path-trie', 'labs/runner/migration/compat/path-trie.ts'],
+  ['12-request-processors/flush/blocking-flush', 'labs/runner/migration/compat/blocking-flush.ts'],
   ['29-zab/compat/untyped-packets', 'labs/runner/migration/compat/untyped-packets.ts'],
 ]);
 

@@ -404,8 +404,10 @@ describe('with audit logging', () => {
     const { zoo, other, open } = await start({ auditEnabled: true }, 256 * MIB);
     const pipe = stallLog(zoo);
     const flooders = [await open('a'), await open('b'), await open('c')];
-    for (const flooder of flooders) flooder.send('multi', multiOf(26_000));
-    await zoo.simulation.runFor(3000);
+    for (const flooder of flooders) {
+      flooder.send('multi', multiOf(26_000));
+      await zoo.simulation.runFor(1000);
+    }
     await zoo.settle(other.create('/alive'));
     expect(pipe.records).toBe(26_000 + 1);
     await pipe.drain();

@@ -1,5 +1,6 @@
 /** Tests disk failures: the server stops before it acknowledges anything more, and loses no acknowledged write. */
 import { describe, expect, test, vi } from 'vitest';
+import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { TxnLog } from '#32-storage/txn-log.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
@@ -170,8 +171,6 @@ describe('a disk that fails', () => {
 test("a slow disk delays writes, but not other clients' reads", async () => {
   const { zoo, alice } = await serverWithData(1);
   const bob = await zoo.settle(zoo.connect('bob'));
-  // A server with nothing else to do blocks on its fsyncs. This read makes it fsync in the background.
-  await zoo.settle(bob.getData('/1'));
   Object.assign(zoo.machine.disk.faults, { syncMs: [500, 500] });
   const startMs = zoo.simulation.nowMs;
   let isWritten = false;
@@ -187,4 +186,27 @@ test("a slow disk delays writes, but not other clients' reads", async () => {
   await zoo.settle(written);
   expect(zoo.simulation.nowMs - startMs).toBeGreaterThan(500);
   expect(String((await zoo.settle(bob.getData('/1'))).data)).toBe('new');
+});
+
+test('an idle client keeps its session and its ephemeral node through a disk stall that outlasts its timeout', async () => {
+  const { zoo, alice } = await serverWithData(1);
+  const bob = await zoo.settle(zoo.connect('bob', { sessionTimeoutMs: 12_000 }));
+  await zoo.settle(bob.create('/lock', '', { mode: CreateMode.ephemeral }));
+  zoo.machine.stallDisk(30_000);
+  alice.setData('/1', 'new').catch(() => {});
+  await zoo.simulation.runFor(60_000);
+  expect(await zoo.settle(bob.exists('/lock'))).not.toBeNull();
+});
+
+test('a server that is stopped while it creates a log file leaves that file with a header', async () => {
+  const { zoo, alice } = await serverWithData(1, { txnLogSizeLimitBytes: 1 });
+  const logs = (): string[] => zoo.machine.world.disk.list(DATA_DIR).filter((name) => name.startsWith('log.'));
+  const before = logs();
+  zoo.machine.stallDisk(1000);
+  alice.setData('/1', 'new').catch(() => {});
+  await zoo.simulation.runFor(100);
+  await zoo.settle(zoo.stop());
+  const created = logs().filter((name) => !before.includes(name));
+  const magics = created.map((name) => zoo.machine.world.disk.readFile(`${DATA_DIR}/${name}`).toString('ascii', 0, 4));
+  expect(magics).toEqual(['ZKLG']);
 });

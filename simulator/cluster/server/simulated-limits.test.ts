@@ -142,9 +142,6 @@ describe('request_throttle_max_requests', () => {
     const zoo = await startedServer({ requestThrottleMaxRequests: 1, throttledOpWaitTimeMs: 40 });
     zoo.machine.disk.faults.syncMs = [30, 30];
     const client = await new SimulatedRawClient(zoo, 'alice').openSession();
-    const reader = await new SimulatedRawClient(zoo, 'bob').openSession();
-    // With a reader present, the server fsyncs in the background, so requests queue up.
-    reader.send('exists', { path: '/', watch: false });
     client.send('create', ...numbers(6).map((n) => createRequest(`/n-${n}`)));
     await zoo.simulation.runUntil(() => client.replies.length === 6);
     const errors = client.replies.map(({ err }) => err);
@@ -160,8 +157,6 @@ describe('request_throttle_max_requests', () => {
     const zoo = await startedServer({ requestThrottleMaxRequests: 1 });
     zoo.machine.disk.faults.syncMs = [30, 30];
     const [alice, bob] = await openSessions(zoo, 'alice', 'bob');
-    // With a reader present, the server fsyncs in the background, so requests queue up.
-    bob?.send('exists', { path: '/', watch: false });
     alice?.send('create', ...numbers(5).map((n) => createRequest(`/a-${n}`)));
     bob?.send('create', ...numbers(5).map((n) => createRequest(`/b-${n}`)));
     await zoo.simulation.runFor(5);
@@ -337,9 +332,6 @@ test('a client that reconnects while its expired session awaits closing does not
   await zoo.settle(broker.create('/broker', '', { mode: CreateMode.ephemeral }));
   zoo.simulation.machine('broker').crash();
   await zoo.settle(zoo.restart());
-  // With a reader present, the server fsyncs in the background, so requests queue up.
-  const reader = await new SimulatedRawClient(zoo, 'reader').openSession();
-  reader.send('exists', { path: '/', watch: false });
   zoo.machine.disk.faults.syncMs = [500, 500];
   await zoo.simulation.runUntil(() => zoo.machine.logEntries.some(({ message }) => message.includes('expired')));
   expect(zoo.server?.tree.get('/broker')).toBeDefined();

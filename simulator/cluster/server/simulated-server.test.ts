@@ -320,6 +320,7 @@ describe('a simulated server', () => {
 
   test('measures request latency: a write waits for the disk, and reads do not', async () => {
     const zoo = await startServer();
+    Object.assign(zoo.machine.disk.faults, { writeMs: [0, 0], syncMs: [0, 0] });
     const alice = await connected(zoo, 'alice');
     Object.assign(zoo.machine.disk.faults, { syncMs: [40, 40] });
     await zoo.settle(alice.exists('/'));

@@ -26,8 +26,6 @@ test('a standalone server reports an expiry only once the close is durable', asy
   await zoo.settle(zoo.start());
   const owner = await zoo.settle(zoo.connect('owner', { sessionTimeoutMs: 6000 }));
   await zoo.settle(owner.create('/lock', '', { mode: CreateMode.ephemeral }));
-  // After a read, the server fsyncs without blocking, so it can handle a handshake in the meantime.
-  await zoo.settle(owner.exists('/lock'));
   zoo.simulation.machine('owner').kill();
   zoo.machine.disk.faults.syncMs = [1000, 1000];
   await zoo.simulation.runUntil(() => hasExpiredASession(zoo.machine));

@@ -9,7 +9,7 @@ import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
-import { programArguments, type ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
+import { programArguments, startZoowalkProcess, type ZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const TRACER = new URL('../../faults/trace-blocking-io.node.mjs', import.meta.url).href;
 const SUPER_USER = 'super:secret';
@@ -28,16 +28,17 @@ const SETTINGS = {
 /** The kernel answers these calls from memory, without waiting for a local disk. */
 const HARMLESS = /^BLOCKING (fstatSync \d+|closeSync \d+|\w+ \/proc\/.*)$/;
 /** Only the log orders the start of serving and the traced calls. Polling for the mode would miss the first calls. */
-const STARTS_SERVING = 'serving clients as';
+const MEMBER_SERVES = 'serving clients as';
+const STANDALONE_SERVES = 'operation=serverStart';
 
-function blockingCallsWhileServing(server: ZoowalkProcess): string[] {
-  expect(server.logText(), 'STARTS_SERVING must match the log').toContain(STARTS_SERVING);
+function blockingCallsWhileServing(server: ZoowalkProcess, startsServing: string): string[] {
+  expect(server.logText(), 'the log must show when serving starts').toContain(startsServing);
   let isServing = false;
   return server
     .logText()
     .split('\n')
     .filter((line) => {
-      if (line.includes(STARTS_SERVING)) isServing = true;
+      if (line.includes(startsServing)) isServing = true;
       else if (/stopped (leading|following)/.test(line)) isServing = false;
       return isServing && line.startsWith('BLOCKING') && !HARMLESS.test(line);
     });
@@ -49,6 +50,40 @@ async function askAndHalfClose(port: number, word: string): Promise<string> {
   await once(socket, 'connect');
   return text(socket.end(`${word}\n`));
 }
+
+async function admin(port: number, path: string, request: RequestInit = {}): Promise<ArrayBuffer> {
+  const headers = { Authorization: `digest ${SUPER_USER}` };
+  const response = await fetch(`http://127.0.0.1:${port}/commands/${path}`, { ...request, headers });
+  expect(response.status, path).toBe(200);
+  return response.arrayBuffer();
+}
+
+async function monitor(server: ZoowalkProcess, adminPort: number): Promise<void> {
+  for (const word of createFourLetterWords().keys())
+    expect(await askAndHalfClose(server.port, word), word).not.toBe('');
+  for (const command of ['stats', 'dirs', 'last_snapshot', 'monitor', 'configuration']) await admin(adminPort, command);
+}
+
+test.each(['yes', 'no'])(
+  'with forceSync=%s, writes, log rolls, snapshots, purges, monitoring and a backup block no standalone server',
+  async (forceSync) => {
+    const adminPort = await freePort();
+    await using server = await startZoowalkProcess({
+      config: { ...SETTINGS, forceSync, txnLogSizeLimitInKb: '2', 'admin.serverPort': String(adminPort) },
+      program: ['--import', TRACER, ...programArguments()],
+    });
+    const client = await connect(`${server.host}:${server.port}`);
+    await client.create('/a');
+    while (!server.logText().includes('purged: ')) await client.setData('/a', 'x');
+    await client.close();
+    await monitor(server, adminPort);
+    await admin(adminPort, 'snapshot');
+    await server.kill();
+
+    expect(server.logText()).toContain('BLOCKING mkdirSync');
+    expect([...new Set(blockingCallsWhileServing(server, STANDALONE_SERVES))]).toEqual([]);
+  },
+);
 
 test('writes, snapshots, purges, a reconfig, DIFF, SNAP, monitoring, a backup and a restore block no serving member', async () => {
   await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], SETTINGS);
@@ -86,18 +121,11 @@ test('writes, snapshots, purges, a reconfig, DIFF, SNAP, monitoring, a backup an
   expect(zoo.logText(followerId)).toContain('receiving a snapshot');
   await client.close();
 
-  for (const word of createFourLetterWords().keys())
-    expect(await askAndHalfClose(leader.port, word), word).not.toBe('');
-  const admin = async (path: string, request: RequestInit = {}): Promise<ArrayBuffer> => {
-    const headers = { Authorization: `digest ${SUPER_USER}` };
-    const response = await fetch(`http://127.0.0.1:${adminPorts[leaderId]}/commands/${path}`, { ...request, headers });
-    expect(response.status, path).toBe(200);
-    return response.arrayBuffer();
-  };
-  for (const command of ['stats', 'dirs', 'last_snapshot', 'monitor', 'configuration']) await admin(command);
-  await admin('restore', { method: 'POST', body: await admin('snapshot') });
+  const adminPort = adminPorts[leaderId] as number;
+  await monitor(leader, adminPort);
+  await admin(adminPort, 'restore', { method: 'POST', body: await admin(adminPort, 'snapshot') });
   await zoo.waitUntilServing();
 
   expect(leader.logText()).toContain('BLOCKING renameSync');
-  expect([...new Set(started.flatMap(blockingCallsWhileServing))]).toEqual([]);
+  expect([...new Set(started.flatMap((server) => blockingCallsWhileServing(server, MEMBER_SERVES)))]).toEqual([]);
 });

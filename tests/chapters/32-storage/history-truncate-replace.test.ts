@@ -74,8 +74,9 @@ test.each([
     write(database, 1, 1);
     machine.disk.faults.failSyncs = failSyncs;
     database.appendSerialized(logged(2));
+    const written = new Promise<void>((resolve) => simulation.onEvent(({ kind }) => kind === 'write' && resolve()));
     const committing = database.commit().catch(() => {});
-    if (failSyncs > 0) await simulation.settle(committing);
+    await simulation.settle(failSyncs > 0 ? committing : written);
     machine.kill();
     machine.restart();
     const next = await open();

@@ -1,6 +1,6 @@
 /**
- * Decides when a standalone server fsyncs on the event loop, which saves the handoff to another thread and back. Only
- * Zoowalk has this choice: Apache's processor has a thread of its own.
+ * Decides when to fsync on the event loop. No server does that, because a stalled disk would keep it from answering its
+ * clients, but a learner's file from an earlier starter may import this module.
  */
 import type { Clock } from '#00-introduction/world.js';
 
