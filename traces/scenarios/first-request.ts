@@ -15,7 +15,6 @@ export default {
     await stage.startAll();
     const client = await stage.connect(1);
     await client.run('create /payout');
-    // After a read, Zoowalk's fsync is asynchronous however fast the disk is.
     await client.run('ls /');
     await stage.record();
     await client.run('create -e /payout/leader w1');

@@ -47,7 +47,7 @@ export default {
         calls: 'openFile',
         show: { zxid: 'firstZxid', file: 'this.file.path' },
         when: THE_CREATE,
-        marks: [{ at: 'this.disk.open(' }, { at: 'file.writeNow(txnLogHeader' }],
+        marks: [{ at: 'this.disk.openAsync(' }, { at: 'file.write(txnLogHeader' }],
       },
       difference: 'Zoowalk encodes the entries first, and chooses the file when it writes the batch.',
     },
@@ -174,7 +174,7 @@ export default {
       ours: {
         file: TXN_LOG,
         at: 'TxnLog.writePending',
-        calls: 'file.writeNow',
+        calls: 'file.write',
         show: { position: 'positionBytes' },
         marks: [{ at: 'file.sync()', note: 'The fsync, which `commit` starts next.' }],
       },

@@ -257,8 +257,8 @@ export default {
       ours: {
         file: '32-storage/txn-log.ts',
         at: 'TxnLog.writePending',
-        calls: 'writeNow',
-        marks: [{ at: 'return file;', note: 'The caller, `commit` or `commitNow`, fsyncs this file.' }],
+        calls: 'file.write',
+        marks: [{ at: 'return file;', note: 'The caller then fsyncs this file.' }],
       },
     },
     {

@@ -58,8 +58,6 @@ export default {
       const dueCount = /^zk_version\t.*zoowalk/m.test(metrics) ? 2 : 1;
       return Number(/^zk_cnt_snapshottime\t(\d+)/m.exec(metrics)?.[1]) >= dueCount;
     });
-    // After a read, Zoowalk's fsync is asynchronous however fast the disk is.
-    await client.run('ls /');
     await stage.record();
     await client.run('create /payout batch=7');
     await client.run('set /payout batch=8');

@@ -55,7 +55,6 @@ export default {
     const client = await stage.connect(1);
     await client.run('create /payout');
     await client.run('create /payout/config batch=100');
-    // After a read, Zoowalk's fsync is asynchronous however fast the disk is.
     await client.run('get /payout/config');
     await stage.record();
     await client.run('set -v 0 /payout/config batch=200');
@@ -287,7 +286,7 @@ export default {
         show: { 'log zxid': 'batch.at(-1).txn.header.zxid', 'tree zxid': 'this.log.tree.lastProcessedZxid' },
         marks: [{ at: 'this.onFlushed', note: 'Passes the batch on when the fsync is done.' }],
       },
-      difference: "Zoowalk's fsync runs in the background here, and the server continues in a callback.",
+      difference: "Zoowalk's fsync runs in the background, and the server continues in a callback.",
     },
     {
       on: 'zoo1',
