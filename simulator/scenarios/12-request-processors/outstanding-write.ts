@@ -27,8 +27,6 @@ export const outstandingWrite: ServerStory = {
         (error: unknown) => (error instanceof KeeperException ? errorCodeName(error.code) : String(error)),
       );
     const first = create(w1, 'w1');
-    // A pipelined request makes the server fsync asynchronously, so that it keeps serving the other clients.
-    w1.sync('/payout').catch(() => {});
     await wait(SECOND_CREATE_DELAY_MS);
     const second = create(w2, 'w2');
     const seen = await w3.exists('/payout/leader');

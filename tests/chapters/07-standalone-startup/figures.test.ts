@@ -68,8 +68,6 @@ test('the messages for invalid configurations', () => {
 test('two writes share an fsync, and two reads arrive in the meantime', async () => {
   const { zoo, clients } = await setUp(['w1', 'w2', 'w3']);
   const [w1, w2, w3] = clients as [ZooKeeper, ZooKeeper, ZooKeeper];
-  // After a recent read, the server fsyncs asynchronously instead of blocking.
-  await zoo.settle(w2.getData(CONFIG));
   await zoo.simulation.runFor(100 - zoo.simulation.nowMs);
   const syncs = countFsyncs(zoo);
   const read = async (client: ZooKeeper): Promise<string> => {
@@ -116,8 +114,6 @@ test('the outcome of a write interrupted by a kill or a power loss', async () =>
 
 async function runInterruptedWrite(seed: number, stage: string, fault: 'kill' | 'crash'): Promise<[string, string]> {
   const { zoo, w1 } = await setUp(['w1'], { seed });
-  // After a recent read, the server fsyncs asynchronously instead of blocking.
-  await zoo.settle(w1.getData(CONFIG));
   let hasReachedStage = false;
   zoo.simulation.onEvent((event) => {
     hasReachedStage ||= stage === event.kind + ('to' in event ? ` to ${event.to}` : '');
@@ -137,7 +133,7 @@ function formatCounts(values: readonly string[]): string {
 }
 
 test('recovery truncates a torn write at the end of the log', async () => {
-  const { zoo } = await ScenarioRun.of(powerLossDuringWrite, { seed: 7 });
+  const { zoo } = await ScenarioRun.of(powerLossDuringWrite, { seed: 22 });
   const [, message = 'no message'] = /the restarted server logs `(.*?)`/.exec(TEXT.prose) ?? [];
   expect(logMessageWith(zoo, 'torn write')).toContain(message);
 });

@@ -130,6 +130,7 @@ test('a new session waits for a 50 ms fsync, and a resumed one does not', async 
   const zoo = await start();
   const w1 = await zoo.settle(zoo.connect('w1', CLIENT_OPTIONS));
   zoo.machine.disk.faults.syncMs = [50, 50];
+  zoo.machine.disk.faults.writeMs = [0, 0];
   await zoo.settle(w1.exists('/'));
   const fromMs = zoo.simulation.nowMs;
   zoo.simulation.network.breakConnections('w1', 'server');
@@ -225,6 +226,7 @@ test('a closing session cannot be resumed', async () => {
   const zoo = await start();
   const w1 = await zoo.settle(zoo.connect('w1', CLIENT_OPTIONS));
   zoo.machine.disk.faults.syncMs = [50, 50];
+  zoo.machine.disk.faults.writeMs = [0, 0];
   await zoo.settle(w1.exists('/'));
   const session = { id: w1.sessionId, password: w1.sessionPassword };
   const closed = w1.close();

@@ -171,6 +171,8 @@ describe('simulated runs', () => {
     await zoo.simulation.runFor(60_000);
     await zoo.settle(zoo.restart());
     const restartedMs = zoo.simulation.nowMs;
+    // The question is when the session expires, so logging that takes no time.
+    Object.assign(zoo.machine.disk.faults, { writeMs: [0, 0], syncMs: [0, 0] });
     const deletedMs = await untilDeleted(zoo);
     TEXT.says`back at ${formatRoundedMs(restartedMs)} ms with \`/payout/leader\` in its tree, and deletes it at
       ${formatRoundedMs(deletedMs)} ms.`;

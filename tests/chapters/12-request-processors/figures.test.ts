@@ -156,6 +156,7 @@ test('which nodes closeSession deletes', async () => {
   await zoo.settle(w1.create('/payout'));
   await zoo.settle(w1.create('/payout/leader', 'w1', ephemeral));
   zoo.machine.disk.faults.syncMs = [20, 20];
+  zoo.machine.disk.faults.writeMs = [0, 0];
   const names = { [`0x${hex(w1.sessionId)}`]: 'session of w1', [`0x${hex(w2.sessionId)}`]: 'session of w2' };
   const w2Outcomes = [w2.delete('/payout/leader'), w2.create('/payout/leader', 'w2', ephemeral)].map(formatOutcome);
   await zoo.simulation.runFor(5);

@@ -19,6 +19,7 @@ test('group commit: writes per fsync', async () => {
   for (const count of [1, 10, 100]) {
     const zoo = new SimulatedServer({ seed: 7 });
     zoo.machine.disk.faults.syncMs = [5, 5];
+    zoo.machine.disk.faults.writeMs = [0, 0];
     await zoo.settle(zoo.start());
     const names = Array.from({ length: count }, (_, index) => `w${index + 1}`);
     const clients = await zoo.settle(Promise.all(names.map((name) => zoo.connect(name))));
