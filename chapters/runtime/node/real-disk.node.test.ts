@@ -158,3 +158,45 @@ describe('errors', () => {
     device.close();
   });
 });
+
+describe('a limited file system', () => {
+  const systemError = (code: string): Error => Object.assign(new Error(code), { code, syscall: 'any' });
+
+  function failDirectoryFsyncs(code: string): void {
+    vi.spyOn(fs, 'fsync').mockImplementation((_fd, done) => done(systemError(code)));
+    vi.spyOn(fs, 'fsyncSync').mockImplementation(() => {
+      throw systemError(code);
+    });
+  }
+
+  test.each(['EINVAL', 'ENOTSUP', 'ENOSYS', 'EACCES', 'EBADF'])(
+    'may refuse a directory fsync with %s',
+    async (code) => {
+      failDirectoryFsyncs(code);
+      disk.syncDirectory(dir);
+      await expect(disk.syncDirectoryAsync(dir)).resolves.toBeUndefined();
+    },
+  );
+
+  test.skipIf(!isLinux).each(['EIO', 'ENOSPC', 'EROFS'])('does not excuse %s in a directory fsync', async (code) => {
+    failDirectoryFsyncs(code);
+    expect(errorOf(() => disk.syncDirectory(dir)).code).toBe(code);
+    await expect(disk.syncDirectoryAsync(dir)).rejects.toMatchObject({ code });
+  });
+
+  test('need not know its free space', async () => {
+    vi.spyOn(fs.promises, 'statfs').mockRejectedValue(systemError('ENOSYS'));
+    expect(await disk.freeBytes(dir)).toBe(Number.POSITIVE_INFINITY);
+  });
+
+  test('may fail to close a file or a directory', async () => {
+    const file = await disk.openAsync(join(dir, 'file'), 'create');
+    const { closeSync } = fs;
+    vi.spyOn(fs, 'closeSync').mockImplementation((fd) => {
+      closeSync(fd);
+      throw systemError('EIO');
+    });
+    expect(() => file.close()).not.toThrow();
+    expect(() => disk.syncDirectory(dir)).not.toThrow();
+  });
+});

@@ -8,6 +8,7 @@ import { dirname, resolve, sep } from 'node:path';
 import { promisify, types } from 'node:util';
 import { gzip } from 'node:zlib';
 import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
+import { ignoreUnsupported } from '#runtime/disk-errors.js';
 import { isExternallyManaged } from '#runtime/node/externally-managed.node.js';
 import { WriteThrough } from '#runtime/node/write-through.node.js';
 
@@ -60,14 +61,16 @@ export class RealDisk implements Disk {
   }
 
   syncDirectory(directory: string): void {
-    withDiskError('sync directory', directory, () => {
+    try {
       const fd = fs.openSync(directory, 'r');
       try {
         if (CAN_SYNC_DIRECTORIES) fs.fsyncSync(fd);
       } finally {
-        fs.closeSync(fd);
+        closeQuietly(fd);
       }
-    });
+    } catch (error) {
+      ignoreUnsupported(toDiskError('sync directory', directory, error));
+    }
   }
 
   listAsync(directory: string): Promise<string[]> {
@@ -78,12 +81,10 @@ export class RealDisk implements Disk {
     return withDiskErrorAsync('look up', path, async () => (await fs.promises.stat(path)).size);
   }
 
-  freeBytes(directory: string): Promise<number> {
-    return withDiskErrorAsync('look up', directory, async () => {
-      const { blocks, bavail, bsize } = await fs.promises.statfs(directory);
-      // A file system without a fixed size reports no blocks.
-      return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
-    });
+  async freeBytes(directory: string): Promise<number> {
+    const stats = await fs.promises.statfs(directory).catch(() => null);
+    // A file system without a fixed size reports no blocks, or does not support the call.
+    return stats?.blocks ? stats.bavail * stats.bsize : Number.POSITIVE_INFINITY;
   }
 
   readFileAsync(path: string, range?: ByteRange): Promise<Buffer> {
@@ -112,9 +113,9 @@ export class RealDisk implements Disk {
       try {
         if (CAN_SYNC_DIRECTORIES) await promisify(fs.fsync)(fd);
       } finally {
-        fs.closeSync(fd);
+        closeQuietly(fd);
       }
-    });
+    }).catch(ignoreUnsupported);
   }
 
   isExternallyManaged(path: string): Promise<boolean> {
@@ -254,11 +255,16 @@ class RealDiskFile implements DiskFile {
   }
 
   private release(): void {
-    withDiskError('close', this.path, () => {
-      if (this.writeThrough) fs.closeSync(this.writeThrough.fd);
-      fs.closeSync(this.fd);
-    });
+    if (this.writeThrough) closeQuietly(this.writeThrough.fd);
+    closeQuietly(this.fd);
   }
+}
+
+/** Durability rests on the fsync before a close, and even a failed close releases the descriptor. */
+function closeQuietly(fd: number): void {
+  try {
+    fs.closeSync(fd);
+  } catch {}
 }
 
 function withDiskError<T>(action: string, path: string, run: () => T, target = path): T {
