@@ -13,6 +13,7 @@ import type { Disk, World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
 import { ensureDirectory } from '#32-storage/startup/data-directories.js';
+import { bestEffort } from '#runtime/disk-errors.js';
 
 type DataDirs = Pick<ServerConfig, 'dataDir' | 'dataLogDir' | 'autocreateDataDir'>;
 
@@ -39,23 +40,23 @@ export class MissingData {
    * @param allowEmpty whether to treat an empty directory as a new server
    */
   detect(allowEmpty: boolean): void {
-    this.isSuspected = detectMissingData(this.world.disk, this.dirs, allowEmpty);
+    this.isSuspected = detectMissingData(this.world, this.dirs, allowEmpty);
     if (this.isSuspected) this.world.log.warn(MISSING_DATA_WARNING);
   }
 
   /** Allows the server to vote again. */
   onSynchronized(): void {
-    if (this.isSuspected) clearMissingDataMarker(this.world.disk, this.dirs);
+    if (this.isSuspected) clearMissingDataMarker(this.world, this.dirs);
     this.isSuspected = false;
   }
 }
 
-function detectMissingData(disk: Disk, dirs: DataDirs, allowEmpty: boolean): boolean {
+function detectMissingData({ disk, log }: Pick<World, 'disk' | 'log'>, dirs: DataDirs, allowEmpty: boolean): boolean {
   const { dataDir, dataLogDir, autocreateDataDir } = dirs;
   const isNew = removeIfExists(disk, dataLogDir, INITIALIZE_FILE);
   const directory = `${dataDir}/${VERSION_DIR}`;
   if (isNew || allowEmpty) {
-    clearMissingDataMarker(disk, dirs);
+    clearMissingDataMarker({ disk, log }, dirs);
     return false;
   }
   if (disk.exists(`${directory}/${MARKER_FILE}`)) return true;
@@ -66,8 +67,8 @@ function detectMissingData(disk: Disk, dirs: DataDirs, allowEmpty: boolean): boo
   return true;
 }
 
-function clearMissingDataMarker(disk: Disk, { dataDir }: DataDirs): void {
-  removeIfExists(disk, `${dataDir}/${VERSION_DIR}`, MARKER_FILE);
+function clearMissingDataMarker({ disk, log }: Pick<World, 'disk' | 'log'>, { dataDir }: DataDirs): void {
+  bestEffort(log, `remove ${MARKER_FILE}`, () => removeIfExists(disk, `${dataDir}/${VERSION_DIR}`, MARKER_FILE));
 }
 
 function hasData(disk: Disk, directory: string): boolean {

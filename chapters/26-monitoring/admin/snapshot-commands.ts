@@ -19,7 +19,7 @@ import { RestoreError } from '#29-zab/member/ensemble-restore.js';
 import { saveUpload, UploadError } from '#32-storage/restore/save-upload.js';
 import { UNFINISHED_PREFIX } from '#32-storage/snapshot-task.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
-import { ignoreMissingFile } from '#runtime/missing-file.js';
+import { ignoreDiskError } from '#runtime/disk-errors.js';
 
 type Settings = Pick<
   ServerConfig,
@@ -137,7 +137,7 @@ const createRestoreHandler =
       const isCorrupt = error instanceof RecoveryError;
       return { status: 500, error: isCorrupt ? `The snapshot is corrupt; ${UNCHANGED}` : error.message };
     } finally {
-      await disk.removeAsync(path).catch(ignoreMissingFile);
+      await disk.removeAsync(path).catch(ignoreDiskError);
     }
   };
 

@@ -8,7 +8,6 @@ import type { MonitoredServer } from '#07-standalone-startup/connection/four-let
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { formatBriefConnections } from '#26-monitoring/four-letter-words/connection-commands.js';
 import { formatDecimal, joinLines } from '#26-monitoring/four-letter-words/text-format.js';
-import { isMissingFile } from '#runtime/missing-file.js';
 import { printable } from '#runtime/printable.js';
 
 /**
@@ -95,18 +94,10 @@ export async function directorySizes({
   return { dataBytes, logBytes: log === data ? dataBytes : await directorySizeBytes(world.disk, log) };
 }
 
+/** As in Apache's server, what is unreadable or has just been deleted counts as empty. */
 async function directorySizeBytes(disk: Disk, dir: string): Promise<number> {
+  const names = await disk.listAsync(dir).catch(() => []);
   let sum = 0;
-  for (const name of await disk.listAsync(dir)) sum += await fileSizeBytes(disk, `${dir}/${name}`);
+  for (const name of names) sum += await disk.sizeAsync(`${dir}/${name}`).catch(() => 0);
   return sum;
-}
-
-/** Returns 0 for a file that was deleted after the directory was listed. */
-async function fileSizeBytes(disk: Disk, path: string): Promise<number> {
-  try {
-    return await disk.sizeAsync(path);
-  } catch (error) {
-    if (isMissingFile(error)) return 0;
-    throw error;
-  }
 }

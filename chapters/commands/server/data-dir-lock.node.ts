@@ -60,8 +60,7 @@ async function lockDataDirs(
       cleanups.push(await createAndLock(world, parent, autocreateDataDir));
       locked.add(realpathSync(dir));
       // A killed server of an earlier version leaves these behind.
-      await rm(join(parent, 'zoowalk.sock'), { force: true });
-      await rm(join(dir, 'in-use-by'), { force: true });
+      await Promise.allSettled([rm(join(parent, 'zoowalk.sock')), rm(join(dir, 'in-use-by'))]);
     }
     return unlock;
   } catch (error) {
