@@ -66,10 +66,10 @@ export class LiveHeap {
     const startMs = performance.now();
     const hasWarned = this.liveBytes >= HEAP_WARNING * this.limitBytes;
     if (hasWarned && (!mayPause || startMs < this.nextForcedMs)) return null;
-    collectGarbage();
+    const liveBytes = measureLiveBytes();
     const endMs = performance.now();
     this.nextForcedMs = endMs + FORCED_GC_COOLDOWN_FACTOR * (endMs - startMs);
-    return getHeapStatistics().used_heap_size;
+    return liveBytes;
   }
 
   private readRecord(): number | null {
@@ -94,11 +94,12 @@ export function oldGenerationUsedBytes(): number {
 
 let gc: (() => void) | null = null;
 
-/** Node has no API for this. The flag gives a `gc` function to every context that is created after it is set. */
-function collectGarbage(): void {
+/** Node has no API to force a collection. The flag gives a `gc` function to every context created later. */
+export function measureLiveBytes(): number {
   if (gc === null) {
     setFlagsFromString('--expose-gc');
     gc = runInNewContext('gc') as () => void;
   }
   gc();
+  return getHeapStatistics().used_heap_size;
 }
