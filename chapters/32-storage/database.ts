@@ -85,7 +85,7 @@ export class Database {
     this.txnLog = new TxnLog(disk, settings.logDirectory, settings);
     this.committedLog = new CommittedLog(settings.commitLogCount);
     this.history = new TxnHistory(this.committedLog, () =>
-      historySources(disk, settings, this.tree, this.txnLog.index),
+      historySources(world, settings, this.tree, this.txnLog.index),
     );
     const isMember = settings.barrier !== undefined;
     // An ensemble member may apply a transaction that only the other members have logged so far.
@@ -256,10 +256,11 @@ export class Database {
     return this.whileIdle(async () => {
       await this.txnLog.closeFor(async () => {
         // The old files are set aside, and kept longer if the old tree has changes that the new one lacks.
-        beginReplacement(this.disk, this.log, this.settings, await compareHistories(this.tree, data.tree, this.clock));
+        const relation = await compareHistories(this.tree, data.tree, this.clock);
+        const set = beginReplacement(this.disk, this.log, this.settings, relation);
         // Once this file is durable, the replacement is decided: after a crash, the next startup finishes it.
         await this.snapshotter.write(data, { prefix: REPLACEMENT_PREFIX });
-        finishReplacement(this.disk, this.log, this.settings);
+        finishReplacement(this.disk, this.log, this.settings, set);
       });
       this.installData({ ...this.data, ...data });
     });

@@ -263,14 +263,14 @@ describe('an interrupted snapshot', () => {
     for (const name of ['unfinished.snapshot.5', 'snapshot.2', 'log.1', 'notes']) {
       fixture.disk.open(`${SNAPSHOT_DIR}/${name}`, 'create').close();
     }
-    removeUnfinishedSnapshots(fixture.disk, SNAPSHOT_DIR);
+    removeUnfinishedSnapshots(fixture.disk, SNAPSHOT_DIR, fixture.machine.world.log);
     expect(names()).toEqual(['log.1', 'notes', 'snapshot.2']);
   });
 
   test('does not prevent startup if it cannot be removed', () => {
     fixture.disk.open(`${SNAPSHOT_DIR}/unfinished.snapshot.5`, 'create').close();
     fixture.machine.disk.faults.failNameChanges = 1;
-    removeUnfinishedSnapshots(fixture.disk, SNAPSHOT_DIR);
+    removeUnfinishedSnapshots(fixture.disk, SNAPSHOT_DIR, fixture.machine.world.log);
     expect(names()).toEqual(['unfinished.snapshot.5']);
   });
 });

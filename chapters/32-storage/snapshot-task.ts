@@ -7,7 +7,7 @@
  * The file gets its final name only after it is complete and fsynced.
  */
 
-import { type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
+import type { Disk, DiskFile, Log } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import type { ACL, StatPersisted } from '#05-jute/records/data.js';
@@ -19,6 +19,7 @@ import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-wr
 import { SnapshotFile } from '#32-storage/snapshot/snapshot-file.js';
 import type { SnapshotThrottle } from '#32-storage/snapshot/snapshot-throttle.js';
 import { FuzzyView, PointInTimeView, type TreeView } from '#32-storage/tree-view.js';
+import { ignoreDiskError, tryRemove } from '#runtime/disk-errors.js';
 import { threshold } from '#runtime/threshold.js';
 
 const SLICE_BYTES = 0x4_0000;
@@ -74,13 +75,13 @@ export async function takeSnapshot(
 }
 
 /** Removes snapshots that a crash interrupted. On a full disk, the log may need their space. */
-export function removeUnfinishedSnapshots(disk: Disk, directory: string): void {
+export function removeUnfinishedSnapshots(disk: Disk, directory: string, log: Log): void {
   for (const name of disk.list(directory)) {
-    if (name.startsWith(UNFINISHED_PREFIX)) tryRemove(disk, `${directory}/${name}`);
+    if (name.startsWith(UNFINISHED_PREFIX)) tryRemove(disk, log, `${directory}/${name}`);
   }
 }
 
-async function writeSnapshot(
+export async function writeSnapshot(
   disk: Disk,
   path: string,
   tree: DataTree,
@@ -165,17 +166,4 @@ function trailerOf(tree: DataTree, { lastZxid, isPointInTime }: SnapshotSettings
   if (tree.digest === null) return lastZxid && isPointInTime ? { lastProcessedZxid: zxid } : {};
   const digest = zxid === NO_ZXID ? EMPTY_DIGEST : { zxid, version: DIGEST_VERSION, digest: tree.digest.value };
   return lastZxid ? { digest, lastProcessedZxid: zxid } : { digest };
-}
-
-/** A file that cannot be removed only wastes space. */
-function tryRemove(disk: Disk, path: string): void {
-  try {
-    if (disk.exists(path)) disk.remove(path);
-  } catch (error) {
-    ignoreDiskError(error);
-  }
-}
-
-function ignoreDiskError(error: unknown): void {
-  if (!(error instanceof DiskError)) throw error;
 }

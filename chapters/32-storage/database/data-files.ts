@@ -2,11 +2,11 @@
  * Reads a server's snapshots and transaction logs for recovery, one file at a time, and truncates a torn write at the
  * end of the newest log.
  */
-import { Buffer } from 'node:buffer';
 import { type Disk, DiskError, type DiskFile, type Log } from '#00-introduction/world.js';
 import type { DataNode } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import type { ZxidDigest } from '#01-data-model/digest/tree-digest.js';
+import { onHeapFull } from '#01-data-model/memory/memory-growth.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/transactions/txn.js';
@@ -19,9 +19,11 @@ import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { isFirstSectorUnwritten } from '#20-data-files/torn-tail.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { readTxnLog, type TxnLogOptions } from '#20-data-files/txn-log-reader.js';
+import { saveTail } from '#32-storage/discarded/save-tail.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import type { StartupProgress } from '#32-storage/startup/startup-progress.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+import { lowerInt } from '#runtime/long-halves.js';
 
 export interface RecoverySettings {
   readonly snapshotDirectory: string;
@@ -73,7 +75,7 @@ export class DataFiles {
     return sortLogNames(this.disk.list(this.settings.logDirectory));
   }
 
-  /** @throws {RecoveryError} if the snapshot is corrupt or reading it fails with EIO */
+  /** @throws {RecoveryError} if the snapshot is corrupt, or is unreadable and may be skipped */
   load(snapshot: SnapshotFileName): LoadedSnapshot {
     let file: DiskFile | null = null;
     try {
@@ -82,23 +84,25 @@ export class DataFiles {
       this.settings.onSnapshotLoaded?.(snapshot);
       return loaded;
     } catch (error) {
-      throw toRecoveryError(error);
+      throw toRecoveryError(error, snapshot);
     } finally {
       file?.close();
     }
   }
 
-  /** Like `load`, but first reads the whole file into memory without blocking. */
-  async loadAsync(snapshot: SnapshotFileName): Promise<LoadedSnapshot> {
+  /** Like `load`, but first reads the whole file into memory without blocking, and calls `abort` if the heap fills up. */
+  async loadAsync(snapshot: SnapshotFileName, abort: () => never): Promise<LoadedSnapshot> {
     let file: DiskFile | null = null;
     try {
       file = await this.disk.openAsync(`${this.settings.snapshotDirectory}/${snapshot.name}`, 'read');
       const prefetched = new PrefetchedFile(file);
       await prefetched.prefetch(Number.POSITIVE_INFINITY);
+      onHeapFull(abort);
       return loadSnapshot(prefetched, snapshot, this.settings);
     } catch (error) {
-      throw toRecoveryError(error);
+      throw toRecoveryError(error, snapshot);
     } finally {
+      onHeapFull(null);
       file?.close();
     }
   }
@@ -115,7 +119,7 @@ export class DataFiles {
     onTransaction: (transaction: Transaction, path: string) => void,
   ): void {
     const path = `${this.settings.logDirectory}/${name}`;
-    const file = this.disk.open(path, isLastLog ? 'write' : 'read');
+    let file = this.disk.open(path, 'read');
     try {
       const reader = readTxnLog(this.settings.progress?.track(file) ?? file, this.readerOptions(isLastLog));
       for (const { transaction, startBytes } of reader) {
@@ -129,6 +133,8 @@ export class DataFiles {
         const { endBytes, reason } = reader.end;
         this.log.warn(`${path}: truncating a torn write after the last complete transaction, at offset ${endBytes}`);
         if (reason === 'torn-batch') backUpTail(this.disk, this.log, file, endBytes);
+        file.close();
+        file = this.disk.open(path, 'write');
         file.truncate(endBytes);
         file.syncNow();
       }
@@ -171,9 +177,10 @@ export class DataFiles {
   }
 }
 
-function toRecoveryError(error: unknown): unknown {
-  const isCorrupt = error instanceof SnapshotError || (error instanceof DiskError && error.code === 'EIO');
-  return isCorrupt ? new RecoveryError(error.message) : error;
+/** Recovery can check that the logs make up for a skipped snapshot, unless its zxid is the start of an epoch. */
+function toRecoveryError(error: unknown, { zxid }: SnapshotFileName): unknown {
+  const maySkip = error instanceof DiskError && (error.code === 'EIO' || lowerInt(zxid) !== 0);
+  return maySkip || error instanceof SnapshotError ? new RecoveryError(error.message) : error;
 }
 
 /** @throws {RecoveryError | SnapshotError | DiskError} */
@@ -226,18 +233,7 @@ function backUpTail(disk: Disk, log: Log, file: DiskFile, fromBytes: number): vo
   const directory = file.path.slice(0, file.path.lastIndexOf('/'));
   // Apache's server treats any file named `log.*` as a transaction log.
   const path = `${directory}/cut-off.${file.path.slice(directory.length + 1)}.from-${fromBytes}`;
-  const copy = disk.open(path, 'create');
-  try {
-    const chunk = Buffer.alloc(0x4_0000);
-    for (let at = fromBytes, read = file.read(chunk, at); read > 0; read = file.read(chunk, at)) {
-      copy.writeNow(chunk.subarray(0, read), at - fromBytes);
-      at += read;
-    }
-    copy.syncNow();
-  } finally {
-    copy.close();
-  }
-  disk.syncDirectory(directory);
+  if (!saveTail(disk, log, path, { source: file, startBytes: fromBytes, endBytes: file.sizeBytes() })) return;
   log.warn(
     `saved the discarded part of the log as ${path}, because it contains complete transactions. After a power loss this is ` +
       'expected: they were never acknowledged, and you can delete the file. Otherwise the disk has lost data: copy the file ' +

@@ -4,7 +4,7 @@
  * @apache server.ZKDatabase#calculateTxnLogSizeLimit
  */
 
-import type { Disk } from '#00-introduction/world.js';
+import type { World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { maxStoredBytes } from '#32-storage/database/data-files.js';
 import type { ResolvedSettings } from '#32-storage/database/database-settings.js';
@@ -20,13 +20,14 @@ const MAX_HISTORY_BYTES = 0x400_0000;
 const DEFAULT_SNAPSHOT_SIZE_FACTOR = 0.33;
 
 export function historySources(
-  disk: Disk,
+  { disk, log }: Pick<World, 'disk' | 'log'>,
   settings: ResolvedSettings,
   tree: DataTree,
   index: LogIndex,
 ): HistorySources {
   return {
     disk,
+    log,
     index,
     logDirectory: settings.logDirectory,
     lastZxid: tree.lastProcessedZxid,

@@ -1,6 +1,6 @@
 /** Runs recovery for a database: at startup, and again to return to an earlier zxid. */
 
-import type { Disk, Log } from '#00-introduction/world.js';
+import { type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
@@ -47,7 +47,7 @@ export function recoverUpTo(disk: Disk, log: Log, settings: RecoverySettings, la
   try {
     return recoverData(disk, log, { ...settings, upTo: last, trustEmptySnapshot: false });
   } catch (error) {
-    if (!(error instanceof RecoveryError) && !(error instanceof TxnLogError)) throw error;
+    if (!(error instanceof RecoveryError || error instanceof TxnLogError || error instanceof DiskError)) throw error;
     log.warn(
       `cannot truncate to zxid 0x${hex(last)}: the state at that zxid cannot be recovered from the files on disk`,
       error,

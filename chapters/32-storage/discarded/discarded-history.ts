@@ -10,6 +10,7 @@
  */
 import type { Disk, Log } from '#00-introduction/world.js';
 import type { HistoryRelation } from '#32-storage/discarded/history-relation.js';
+import { tryRemove } from '#runtime/disk-errors.js';
 
 export interface DataDirectories {
   readonly snapshotDirectory: string;
@@ -80,7 +81,7 @@ export function allocateDiscardedSet(
   for (const number of numbers.slice(oldest, Math.max(0, numbers.length - (newest - 1)))) {
     const prefix = prefixOf({ number, kind });
     for (const file of files) {
-      if (prefixOf(file) === prefix) disk.remove(`${file.directory}/${prefix}${file.originalName}`);
+      if (prefixOf(file) === prefix) tryRemove(disk, log, `${file.directory}/${prefix}${file.originalName}`);
     }
     log.info(`removed ${prefix}*: the retention limit for ${kind} history is ${oldest + newest}`);
   }

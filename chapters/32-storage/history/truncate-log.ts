@@ -6,7 +6,7 @@
  *
  * @apache server.persistence.FileTxnSnapLog#truncateLog
  */
-import type { Disk, DiskFile, Log } from '#00-introduction/world.js';
+import type { Disk, Log } from '#00-introduction/world.js';
 import { hex, NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import {
   formatLogName,
@@ -28,6 +28,8 @@ import {
   prefixOf,
 } from '#32-storage/discarded/discarded-history.js';
 import type { HistoryRelation } from '#32-storage/discarded/history-relation.js';
+import { saveTail } from '#32-storage/discarded/save-tail.js';
+import { bestEffort, tryRemove } from '#runtime/disk-errors.js';
 
 export type { DataDirectories };
 
@@ -63,7 +65,7 @@ export function truncateLog(
   // Newest first, with an fsync after each, so that the remaining history never has a gap.
   for (const file of logs.toReversed()) {
     if (file.zxid <= last) {
-      truncateLogFile(disk, logDirectory, file.name, { last, maxEntryBytes, set });
+      truncateLogFile(disk, log, logDirectory, file.name, { last, maxEntryBytes, set });
       return;
     }
     moveToDiscardedSet(disk, logDirectory, file.name, set);
@@ -92,12 +94,14 @@ export function beginReplacement(
   relation: HistoryRelation,
 ): DiscardedSet | null {
   const { snapshotDirectory, logDirectory } = directories;
-  removeMarkers(disk, directories);
+  removeMarkers(disk, log, directories);
   const hasLogs = sortLogNames(disk.list(logDirectory)).length > 0;
   if (!hasLogs && !sortSnapshotNames(disk.list(snapshotDirectory)).some((file) => file.zxid > NO_ZXID)) return null;
   const set = allocateDiscardedSet(disk, log, directories, relation);
-  disk.open(`${snapshotDirectory}/${prefixOf(set)}${INCOMPLETE_MARKER}`, 'create').close();
-  disk.syncDirectory(snapshotDirectory);
+  bestEffort(log, 'create a marker for the discarded history', () => {
+    disk.open(`${snapshotDirectory}/${prefixOf(set)}${INCOMPLETE_MARKER}`, 'create').close();
+    disk.syncDirectory(snapshotDirectory);
+  });
   return set;
 }
 
@@ -105,32 +109,37 @@ export function beginReplacement(
  * Installs a pending replacement, if there is one. Until that is done the old logs and snapshots may be inconsistent,
  * so startup calls this before reading them.
  */
-export function finishReplacement(disk: Disk, log: Log, directories: DataDirectories): void {
+export function finishReplacement(
+  disk: Disk,
+  log: Log,
+  directories: DataDirectories,
+  chosen?: DiscardedSet | null,
+): void {
   const { snapshotDirectory } = directories;
   const replacement = disk.list(snapshotDirectory).find((name) => name.startsWith(REPLACEMENT_PREFIX));
   if (replacement !== undefined) {
     // A killed process may not have made the name durable, and the logs may be on another disk.
     disk.syncDirectory(snapshotDirectory);
     // Earlier Zoowalk versions did not write a marker.
-    const set = findMarkers(disk, directories).at(-1) ?? beginReplacement(disk, log, directories, 'diverged');
+    const set = chosen ?? findMarkers(disk, directories).at(-1) ?? beginReplacement(disk, log, directories, 'diverged');
     if (set) {
       log.warn(
         `replacing this server's data with a snapshot; its previous history is set aside as ${formatSetLocation(set, directories)}. ` +
           `${REPLACEMENT_REASONS[set.kind]}. To recover it, ${RECOVERY_ADVICE}.`,
       );
     }
-    clearDirectories(disk, directories, set);
+    clearDirectories(disk, log, directories, set);
     disk.rename(
       `${snapshotDirectory}/${replacement}`,
       `${snapshotDirectory}/${replacement.slice(REPLACEMENT_PREFIX.length)}`,
     );
     disk.syncDirectory(snapshotDirectory);
   }
-  removeMarkers(disk, directories);
+  removeMarkers(disk, log, directories);
 }
 
 /** Moves all logs and snapshots into the set. Of a superseded history, only the files that make up its last state are kept. */
-function clearDirectories(disk: Disk, directories: DataDirectories, set: DiscardedSet | null): void {
+function clearDirectories(disk: Disk, log: Log, directories: DataDirectories, set: DiscardedSet | null): void {
   const { snapshotDirectory, logDirectory } = directories;
   const logs = sortLogNames(disk.list(logDirectory));
   const snapshots = sortSnapshotNames(disk.list(snapshotDirectory));
@@ -138,8 +147,9 @@ function clearDirectories(disk: Disk, directories: DataDirectories, set: Discard
   const retained = new Set(newest ? [newest, ...logsFrom(logs, zxid(newest.zxid + 1n))] : [...snapshots, ...logs]);
   const clear = (directory: string, files: readonly LogFileName[]): void => {
     for (const file of files) {
-      if (set && retained.has(file)) moveToDiscardedSet(disk, directory, file.name, set);
-      else disk.remove(`${directory}/${file.name}`);
+      const path = `${directory}/${file.name}`;
+      if (set === null) disk.remove(path);
+      else if (retained.has(file) || !tryRemove(disk, log, path)) moveToDiscardedSet(disk, directory, file.name, set);
     }
     disk.syncDirectory(directory);
   };
@@ -152,10 +162,10 @@ const findMarkers = (disk: Disk, { snapshotDirectory }: DataDirectories): Discar
     ({ originalName }) => originalName === INCOMPLETE_MARKER,
   );
 
-function removeMarkers(disk: Disk, directories: DataDirectories): void {
+function removeMarkers(disk: Disk, log: Log, directories: DataDirectories): void {
   for (const set of findMarkers(disk, directories)) {
-    disk.remove(`${directories.snapshotDirectory}/${prefixOf(set)}${INCOMPLETE_MARKER}`);
-    disk.syncDirectory(directories.snapshotDirectory);
+    tryRemove(disk, log, `${directories.snapshotDirectory}/${prefixOf(set)}${INCOMPLETE_MARKER}`);
+    bestEffort(log, 'fsync the removal of a marker', () => disk.syncDirectory(directories.snapshotDirectory));
   }
 }
 
@@ -169,9 +179,10 @@ interface TruncateOptions {
   readonly set: DiscardedSet;
 }
 
-/** Truncates a log after `last`, once the later transactions are durable in a separate log. */
+/** Truncates a log after `last`, and first saves the later transactions in a separate log if it can. */
 function truncateLogFile(
   disk: Disk,
+  log: Log,
   directory: string,
   name: string,
   { last, maxEntryBytes, set }: TruncateOptions,
@@ -185,8 +196,8 @@ function truncateLogFile(
     }
     if (first === null) return;
     const tailPath = `${directory}/${prefixOf(set)}${formatLogName(first.zxid)}`;
-    copyAsLog(disk, file, first.startBytes, reader.end.endBytes, tailPath);
-    disk.syncDirectory(directory);
+    const tail = { source: file, startBytes: first.startBytes, endBytes: reader.end.endBytes };
+    saveTail(disk, log, tailPath, { ...tail, header: txnLogHeader(), trailer: END_OF_LOG });
     file.truncate(first.startBytes);
     file.syncNow();
   } finally {
@@ -194,27 +205,5 @@ function truncateLogFile(
   }
 }
 
-const COPY_BYTES = 0x4_0000;
 /** A zero checksum and a zero length mark the end of a log. */
 const END_OF_LOG = new Uint8Array(12);
-
-function copyAsLog(disk: Disk, source: DiskFile, startBytes: number, endBytes: number, path: string): void {
-  const copy = disk.open(path, 'create', source.path);
-  try {
-    let written = 0;
-    const append = (bytes: Uint8Array): void => {
-      copy.writeNow(bytes, written);
-      written += bytes.length;
-    };
-    append(txnLogHeader());
-    const chunk = new Uint8Array(Math.min(COPY_BYTES, endBytes - startBytes));
-    for (let at = startBytes, read = 1; at < endBytes && read > 0; at += read) {
-      read = source.read(chunk.subarray(0, endBytes - at), at);
-      append(chunk.subarray(0, read));
-    }
-    append(END_OF_LOG);
-    copy.syncNow();
-  } finally {
-    copy.close();
-  }
-}

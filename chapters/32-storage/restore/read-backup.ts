@@ -1,5 +1,5 @@
 /** Reads an uploaded snapshot as a complete state, which no log follows. */
-import type { World } from '#00-introduction/world.js';
+import type { Disk, World } from '#00-introduction/world.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
 import { looksLikeTtl } from '#01-data-model/znode/ephemeral-owner.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
@@ -7,22 +7,26 @@ import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { DataFiles, type LoadedSnapshot } from '#32-storage/database/data-files.js';
 import type { Database } from '#32-storage/database.js';
 import { UploadError } from '#32-storage/restore/save-upload.js';
+import { approximateSnapshotBytes, UNFINISHED_PREFIX, writeSnapshot } from '#32-storage/snapshot-task.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
+import { ignoreDiskError } from '#runtime/disk-errors.js';
 
 /**
  * Reads the data that will replace that of `database`. The tree gets the highest zxid in the file or in the database's
  * log, because a server rejects clients that have seen a higher zxid than its own.
  * @param file a file of any name in the snapshot directory. Its `authorize` runs after the read, and throws to refuse
  * @throws {RecoveryError} (as a rejection) if the snapshot is corrupt
- * @throws {UploadError} (as a rejection) if this server could not serve it
+ * @throws {UploadError | DiskError} (as a rejection) if this server could not store or serve it
  */
 export async function readBackup(
   { disk, log }: Pick<World, 'disk' | 'log'>,
   database: Pick<Database, 'settings' | 'lastAppendedZxid'>,
   file: SnapshotFileName & { readonly authorize?: (tree: TreeAndSessions['tree']) => void },
 ): Promise<TreeAndSessions> {
-  const data = await new DataFiles(disk, log, database.settings).loadAsync(file);
+  const data = await new DataFiles(disk, log, database.settings).loadAsync(file, () => {
+    throw new UploadError('The heap cannot hold both the snapshot and the current data, so raise --max-old-space-size');
+  });
   const { digest, tree } = data;
   // With this setting off, a TTL node looks like an ephemeral node whose session is gone, and no primary would start.
   if ([...tree.ephemeralOwners()].some((id) => looksLikeTtl(id) && !data.sessionTimeoutsMs.has(id)))
@@ -33,12 +37,27 @@ export async function readBackup(
     );
   }
   lockNodesWithLostAcl(tree, log);
+  await checkFitsOnDisk(disk, database.settings, data);
   file.authorize?.(tree);
   // No log follows, so this state is the one that later transactions build on.
   if (tree.digest !== null) tree.digest.fuzzyUntilZxid = NO_ZXID;
   tree.lastProcessedZxid = highestZxid(data);
   if (tree.lastProcessedZxid < database.lastAppendedZxid) tree.lastProcessedZxid = database.lastAppendedZxid;
   return data;
+}
+
+/** The log keeps growing during a restore. */
+const USABLE_FREE_SPACE = 0.9;
+
+/** A failed installation stops the server, and the free space does not show a quota, so this writes a trial copy. */
+async function checkFitsOnDisk(disk: Disk, settings: Database['settings'], data: TreeAndSessions): Promise<void> {
+  const { snapshotDirectory, snapshotCompression: compression = 'none' } = settings;
+  const freeBytes = (await disk.freeBytes?.(snapshotDirectory)) ?? Number.POSITIVE_INFINITY;
+  if (compression === 'none' && approximateSnapshotBytes(data.tree) > USABLE_FREE_SPACE * freeBytes)
+    throw new UploadError('dataDir has no room for the uncompressed snapshot, so free some disk space first');
+  const path = `${snapshotDirectory}/${UNFINISHED_PREFIX}snapshot.trial`;
+  const trial = writeSnapshot(disk, path, data.tree, data.sessionTimeoutsMs, { lastZxid: true, compression });
+  await trial.finally(() => disk.removeAsync(path).catch(ignoreDiskError));
 }
 
 function highestZxid({ tree, digest, recordedZxid }: LoadedSnapshot): Zxid {

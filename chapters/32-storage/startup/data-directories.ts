@@ -20,7 +20,7 @@ export function ensureDirectory(disk: Disk, directory: string, mayCreate: boolea
   const parent = parentDirectory(directory);
   if (disk.exists(directory)) {
     // An empty directory may be left from a startup that failed before it fsynced the parent.
-    if (disk.list(directory).length === 0) syncDirectoryIfPermitted(disk, parent);
+    if (disk.list(directory).length === 0) disk.syncDirectory(parent);
     return;
   }
   if (!mayCreate) {
@@ -38,7 +38,7 @@ export function ensureDirectory(disk: Disk, directory: string, mayCreate: boolea
  */
 export function prepareDirectories(disk: Disk, directories: DataDirectories, log: Log = SILENT_LOG): void {
   rejectMisplacedFiles(disk, directories);
-  removeUnfinishedSnapshots(disk, directories.snapshotDirectory);
+  removeUnfinishedSnapshots(disk, directories.snapshotDirectory, log);
   finishReplacement(disk, log, directories);
 }
 
@@ -58,13 +58,4 @@ export function rejectMisplacedFiles(disk: Disk, { snapshotDirectory, logDirecto
     `${from} contains ${fileKind} (${name}), but with the current dataDir and dataLogDir it belongs in ${to}. ` +
       `Move all ${name?.split('.')[0]}.* files there, or restore the previous dataLogDir setting.`,
   );
-}
-
-/** Ignores EACCES: if we cannot read the directory, we created neither it nor its entries. */
-function syncDirectoryIfPermitted(disk: Disk, directory: string): void {
-  try {
-    disk.syncDirectory(directory);
-  } catch (error) {
-    if (!(error instanceof DiskError) || error.code !== 'EACCES') throw error;
-  }
 }

@@ -6,6 +6,7 @@ import { Buffer } from 'node:buffer';
 import type { Disk } from '#00-introduction/world.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
 import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import { ignoreUnsupported } from '#runtime/disk-errors.js';
 
 const CHUNK_BYTES = 0x2_0000;
 /** Far more than one group commit and the padding after it. A log can be gigabytes long. */
@@ -15,14 +16,23 @@ const MAX_REWRITTEN_BYTES = 0x1000_0000;
 export async function makeDurable(disk: Disk, { snapshotDirectory, logDirectory }: DataDirectories): Promise<void> {
   disk.syncDirectory(snapshotDirectory);
   disk.syncDirectory(logDirectory);
-  await rewriteNewestLog(disk, logDirectory);
+  const newest = sortLogNames(disk.list(logDirectory)).at(-1);
+  if (!newest) return;
+  const path = `${logDirectory}/${newest.name}`;
+  try {
+    // Not awaited here, because a failed fsync must never be excused.
+    return rewriteLog(disk, path);
+  } catch (error) {
+    // The log may belong to another user. New transactions go to a new file.
+    ignoreUnsupported(error);
+    const file = disk.open(path, 'read');
+    await file.sync().finally(() => file.close());
+  }
 }
 
 /** After a failed fsync the kernel considers the pages clean, and another fsync alone would skip them. */
-async function rewriteNewestLog(disk: Disk, directory: string): Promise<void> {
-  const newest = sortLogNames(disk.list(directory)).at(-1);
-  if (!newest) return;
-  const file = disk.open(`${directory}/${newest.name}`, 'write');
+function rewriteLog(disk: Disk, path: string): Promise<void> {
+  const file = disk.open(path, 'write');
   try {
     const chunk = Buffer.alloc(CHUNK_BYTES);
     const zeroes = Buffer.alloc(CHUNK_BYTES);
@@ -34,7 +44,7 @@ async function rewriteNewestLog(disk: Disk, directory: string): Promise<void> {
     }
     // An earlier truncation may not be durable either, so dirty the file size too.
     for (const length of [sizeBytes + 1, sizeBytes]) file.truncate(length);
-    await file.sync();
+    return file.sync();
   } finally {
     file.close();
   }

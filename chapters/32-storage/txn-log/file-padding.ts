@@ -59,7 +59,7 @@ interface Padding {
   readonly at: number;
 }
 
-/** Preallocation may fail on a full disk while the entries themselves still fit. */
+/** Preallocation may fail on a full disk, or at a quota or a file size limit, while the entries themselves still fit. */
 function ignoreDiskFull(error: unknown): void {
-  if (!(error instanceof DiskError) || error.code !== 'ENOSPC') throw error;
+  if (!(error instanceof DiskError) || !['ENOSPC', 'EDQUOT', 'EFBIG'].includes(error.code)) throw error;
 }

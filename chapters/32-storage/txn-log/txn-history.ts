@@ -4,17 +4,17 @@
  *
  * @apache server.ZKDatabase#getProposalsFromTxnLog
  */
-import type { ByteRange, Disk } from '#00-introduction/world.js';
+import { type ByteRange, type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { logsFrom, sortLogNames } from '#20-data-files/file-names.js';
 import { readEntries, TxnLogCursor } from '#20-data-files/io/txn-log-cursor.js';
 import type { CommittedLog, LoggedTxn } from '#32-storage/history/committed-log.js';
 import type { LogIndex } from '#32-storage/txn-log/log-index.js';
-import { isMissingFile } from '#runtime/missing-file.js';
 import { threshold } from '#runtime/threshold.js';
 
 export interface LogSources {
   readonly disk: Disk;
+  readonly log?: Log;
   readonly logDirectory: string;
   /** The zxid before the first one of each epoch, where it is known. */
   readonly epochBoundaries: ReadonlyMap<Zxid, Zxid>;
@@ -70,7 +70,6 @@ export class TxnHistory {
   /**
    * Reads the log from `first` onward and then calls `use`. During that call, `from` covers `first`, unless the log
    * does not or the history is too large. Loads run one at a time, which bounds their memory.
-   * @throws {DiskError} (as a rejection)
    */
   async load<T>(first: Zxid, use: () => T): Promise<T> {
     while (this.loading) await this.loading;
@@ -105,7 +104,6 @@ export class TxnHistory {
 /**
  * @param maxBytes the limit for the transactions after `from`
  * @returns the transactions from the last one at or before `from` through `until`; null if the log cannot supply them
- * @throws {DiskError} (as a rejection)
  */
 export async function readHistory(
   sources: LogSources,
@@ -126,9 +124,9 @@ export async function readHistory(
     }
     return isContiguous(txns, epochBoundaries) ? txns : null;
   } catch (error) {
-    // A concurrent purge removed the log.
-    if (isMissingFile(error)) return null;
-    throw error;
+    if (!(error instanceof DiskError)) throw error;
+    sources.log?.warn('cannot read the log for a DIFF; sending a snapshot instead', error);
+    return null;
   }
 }
 

@@ -205,7 +205,7 @@ describe('truncateTo', () => {
   test('reports a disk error again when the role ends, so that the server stops', async () => {
     const database = await open();
     write(database, 1, 20);
-    machine.disk.faults.limitBytes = 0;
+    machine.disk.faults.failSyncs = Number.POSITIVE_INFINITY;
     await expect(truncateTo(database, 7)).rejects.toThrow(DiskError);
     await expect(simulation.settle(database.applyUncommitted([]))).rejects.toThrow(DiskError);
   });
