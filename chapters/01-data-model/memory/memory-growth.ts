@@ -8,8 +8,7 @@
 
 const REPORT_INTERVAL_BYTES = 0x4_0000;
 
-let abortLoad: (() => never) | null = null;
-let listener: ((abort: typeof abortLoad) => void) | null = null;
+let listener: (() => void) | null = null;
 let unreportedBytes = 0;
 
 /** @param bytes a rough estimate of what was just allocated */
@@ -17,15 +16,10 @@ export function reportMemoryGrowth(bytes: number): void {
   unreportedBytes += bytes;
   if (unreportedBytes < REPORT_INTERVAL_BYTES) return;
   unreportedBytes = 0;
-  listener?.(abortLoad);
+  listener?.();
 }
 
 /** @param next called in the middle of a tree mutation, so it must not access the tree; null removes the listener */
-export function onMemoryGrowth(next: typeof listener): void {
+export function onMemoryGrowth(next: (() => void) | null): void {
   listener = next;
-}
-
-/** @param abort throws to abandon a tree that is being loaded. Reset it to null before any other tree changes */
-export function onHeapFull(abort: typeof abortLoad): void {
-  abortLoad = abort;
 }

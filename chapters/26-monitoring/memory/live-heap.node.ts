@@ -66,10 +66,10 @@ export class LiveHeap {
     const startMs = performance.now();
     const hasWarned = this.liveBytes >= HEAP_WARNING * this.limitBytes;
     if (hasWarned && (!mayPause || startMs < this.nextForcedMs)) return null;
-    const liveBytes = measureLiveBytes();
+    collectGarbage();
     const endMs = performance.now();
     this.nextForcedMs = endMs + FORCED_GC_COOLDOWN_FACTOR * (endMs - startMs);
-    return liveBytes;
+    return getHeapStatistics().used_heap_size;
   }
 
   private readRecord(): number | null {
@@ -94,12 +94,11 @@ export function oldGenerationUsedBytes(): number {
 
 let gc: (() => void) | null = null;
 
-/** Node has no API to force a collection. The flag gives a `gc` function to every context created later. */
-export function measureLiveBytes(): number {
+/** Node has no API for this. The flag gives a `gc` function to every context that is created after it is set. */
+function collectGarbage(): void {
   if (gc === null) {
     setFlagsFromString('--expose-gc');
     gc = runInNewContext('gc') as () => void;
   }
   gc();
-  return getHeapStatistics().used_heap_size;
 }

@@ -6,7 +6,7 @@ import type { Clock, Log } from '#00-introduction/world.js';
 
 /** Fractions of the heap limit. Close to the limit, V8 spends most of its time collecting garbage. */
 export const HEAP_WARNING = 0.7;
-export const HEAP_ERROR = 0.85;
+const HEAP_ERROR = 0.85;
 const HEAP_EXHAUSTED = 0.92;
 /** Above this, an ensemble member has no room for the second tree that a SNAP or TRUNC builds. */
 const SECOND_TREE_WARNING = HEAP_EXHAUSTED / 2;

@@ -1,8 +1,8 @@
 /** Measures the memory of the process for `MemoryAlarm` and for the metrics. */
 import type { World } from '#00-introduction/world.js';
 import { onMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
-import { LiveHeap, measureLiveBytes, oldGenerationUsedBytes } from '#26-monitoring/memory/live-heap.node.js';
-import { HEAP_ERROR, MemoryAlarm } from '#26-monitoring/memory/memory-alarm.js';
+import { LiveHeap, oldGenerationUsedBytes } from '#26-monitoring/memory/live-heap.node.js';
+import { MemoryAlarm } from '#26-monitoring/memory/memory-alarm.js';
 import { memoryLimits } from '#26-monitoring/memory/memory-limits.node.js';
 
 const CHECK_INTERVAL_MS = 1000;
@@ -21,15 +21,12 @@ export function monitorMemory({ clock, log }: Pick<World, 'clock' | 'log'>, moni
   const alarm = new MemoryAlarm(clock, log, limits);
   const liveHeap = new LiveHeap(limits.heapBytes);
   let hasServed = false;
-  const check = (isGrowing: boolean, abortLoad: (() => never) | null = null): void => {
+  const check = (isGrowing: boolean): void => {
     hasServed ||= monitored.isServing();
     if (limits.containerBytes !== null) alarm.checkResidentSize(process.memoryUsage.rss());
-    const isLoading = isGrowing && !hasServed && abortLoad === null;
-    const liveBytes = liveHeap.poll(isLoading || abortLoad !== null);
+    const isLoading = isGrowing && !hasServed;
+    const liveBytes = liveHeap.poll(isLoading);
     if (liveBytes === null) return;
-    const maxBytes = HEAP_ERROR * limits.heapBytes;
-    // The first measurement may predate this load, and include a tree that has been abandoned since.
-    if (abortLoad && liveBytes > maxBytes && measureLiveBytes() > maxBytes) abortLoad();
     const reason = isLoading ? alarm.reasonToStopLoading(liveBytes) : null;
     if (reason === null) {
       alarm.checkHeap(liveBytes);
@@ -39,7 +36,7 @@ export function monitorMemory({ clock, log }: Pick<World, 'clock' | 'log'>, moni
     log.error(reason);
     monitored.exit();
   };
-  onMemoryGrowth((abortLoad) => check(true, abortLoad));
+  onMemoryGrowth(() => check(true));
   setInterval(check, CHECK_INTERVAL_MS, false).unref();
 }
 

@@ -6,7 +6,6 @@ import { type Disk, DiskError, type DiskFile, type Log } from '#00-introduction/
 import type { DataNode } from '#01-data-model/data-node.js';
 import { DataTree } from '#01-data-model/data-tree.js';
 import type { ZxidDigest } from '#01-data-model/digest/tree-digest.js';
-import { onHeapFull } from '#01-data-model/memory/memory-growth.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/transactions/txn.js';
@@ -90,19 +89,17 @@ export class DataFiles {
     }
   }
 
-  /** Like `load`, but first reads the whole file into memory without blocking, and calls `abort` if the heap fills up. */
-  async loadAsync(snapshot: SnapshotFileName, abort: () => never): Promise<LoadedSnapshot> {
+  /** Like `load`, but first reads the whole file into memory without blocking. */
+  async loadAsync(snapshot: SnapshotFileName): Promise<LoadedSnapshot> {
     let file: DiskFile | null = null;
     try {
       file = await this.disk.openAsync(`${this.settings.snapshotDirectory}/${snapshot.name}`, 'read');
       const prefetched = new PrefetchedFile(file);
       await prefetched.prefetch(Number.POSITIVE_INFINITY);
-      onHeapFull(abort);
       return loadSnapshot(prefetched, snapshot, this.settings);
     } catch (error) {
       throw toRecoveryError(error, snapshot);
     } finally {
-      onHeapFull(null);
       file?.close();
     }
   }

@@ -1,13 +1,13 @@
 /** Reads an uploaded snapshot as a complete state, which no log follows. */
 import type { Disk, World } from '#00-introduction/world.js';
 import { DIGEST_VERSION } from '#01-data-model/digest/tree-digest.js';
-import { looksLikeTtl } from '#01-data-model/znode/ephemeral-owner.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import { DataFiles, type LoadedSnapshot } from '#32-storage/database/data-files.js';
 import type { Database } from '#32-storage/database.js';
 import { UploadError } from '#32-storage/restore/save-upload.js';
 import { approximateSnapshotBytes, UNFINISHED_PREFIX, writeSnapshot } from '#32-storage/snapshot-task.js';
+import { disabledTtlError } from '#32-storage/startup/disabled-ttl.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { ignoreDiskError } from '#runtime/disk-errors.js';
@@ -24,12 +24,9 @@ export async function readBackup(
   database: Pick<Database, 'settings' | 'lastAppendedZxid'>,
   file: SnapshotFileName & { readonly authorize?: (tree: TreeAndSessions['tree']) => void },
 ): Promise<TreeAndSessions> {
-  const data = await new DataFiles(disk, log, database.settings).loadAsync(file, () => {
-    throw new UploadError('The heap cannot hold both the snapshot and the current data, so raise --max-old-space-size');
-  });
+  const data = await new DataFiles(disk, log, database.settings).loadAsync(file);
   const { digest, tree } = data;
-  // With this setting off, a TTL node looks like an ephemeral node whose session is gone, and no primary would start.
-  if ([...tree.ephemeralOwners()].some((id) => looksLikeTtl(id) && !data.sessionTimeoutsMs.has(id)))
+  if (disabledTtlError(data))
     throw new UploadError('The snapshot contains TTL nodes, so set extendedTypesEnabled=true on every server first');
   if (digest?.version === DIGEST_VERSION && digest.zxid !== NO_ZXID && tree.digest?.value !== digest.digest) {
     log.warn(
@@ -46,14 +43,11 @@ export async function readBackup(
   return data;
 }
 
-/** The log keeps growing during a restore. */
-const USABLE_FREE_SPACE = 0.9;
-
 /** A failed installation stops the server, and the free space does not show a quota, so this writes a trial copy. */
 async function checkFitsOnDisk(disk: Disk, settings: Database['settings'], data: TreeAndSessions): Promise<void> {
   const { snapshotDirectory, snapshotCompression: compression = 'none' } = settings;
   const freeBytes = (await disk.freeBytes?.(snapshotDirectory)) ?? Number.POSITIVE_INFINITY;
-  if (compression === 'none' && approximateSnapshotBytes(data.tree) > USABLE_FREE_SPACE * freeBytes)
+  if (compression === 'none' && approximateSnapshotBytes(data.tree) > freeBytes)
     throw new UploadError('dataDir has no room for the uncompressed snapshot, so free some disk space first');
   const path = `${snapshotDirectory}/${UNFINISHED_PREFIX}snapshot.trial`;
   const trial = writeSnapshot(disk, path, data.tree, data.sessionTimeoutsMs, { lastZxid: true, compression });

@@ -1,7 +1,6 @@
 /** Disk errors that endanger no acknowledged write, and so must not stop a server. */
-import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { DiskError } from '#00-introduction/world.js';
-import { onMemoryGrowth } from '#01-data-model/memory/memory-growth.js';
 import { NO_ZXID, zxid } from '#06-network-protocol/ids.js';
 import { MissingData } from '#08-cluster-startup/extensions/missing-data.js';
 import { directorySizes } from '#26-monitoring/four-letter-words/server-commands.js';
@@ -156,18 +155,6 @@ describe('a backup is refused', () => {
     fillDisk();
     await expect(settle(readBackup(fixture.machine.world, database, backup))).rejects.toThrow('ENOSPC');
     expect(fixture.disk.list(SNAPSHOT_DIR)).toEqual(['snapshot.0', 'snapshot.5']);
-  });
-
-  test('if the heap cannot hold both trees', async () => {
-    onMemoryGrowth((abort) => abort?.());
-    onTestFinished(() => onMemoryGrowth(null));
-    const large = new ModelHistory([
-      { does: 'create', path: '/a', kind: 'persistent', data: 'x'.repeat(300_000), acl: 1 },
-    ]);
-    await fixture.writeSnapshot(applyAll(newTree(), large.transactions));
-    const reading = readBackup(fixture.machine.world, database, { ...backup, name: 'snapshot.1' });
-    await expect(settle(reading)).rejects.toThrow('--max-old-space-size');
-    expect(() => applyAll(newTree(), large.transactions)).not.toThrow();
   });
 });
 
