@@ -17,6 +17,7 @@ import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { PeerReconfiguration } from '#08-cluster-startup/config/peer-reconfiguration.js';
 import { DisloyalVoterCheck } from '#08-cluster-startup/extensions/disloyal-voter-check.js';
+import { survivingEpochWriteErrors } from '#08-cluster-startup/extensions/epoch-write-errors.js';
 import { MemberRestore } from '#08-cluster-startup/extensions/member-restore.js';
 import { MissingData } from '#08-cluster-startup/extensions/missing-data.js';
 import { withReadOnlyMode } from '#08-cluster-startup/extensions/read-only-mode.js';
@@ -123,7 +124,7 @@ export class QuorumPeer implements ElectingPeer {
           () => this.createElection(),
           (designated) => this.onLooking(designated),
         ),
-      roles: this.stepDown.track((options.roles ?? createServerRoles)(this)),
+      roles: this.stepDown.track(survivingEpochWriteErrors((options.roles ?? createServerRoles)(this), this)),
       // This limits the backoff. A handover gets none, because followers wait only briefly for the successor.
       get tickTimeMs(): number {
         return reconfiguration.designatedVote === null ? configuration.server.tickTimeMs : 0;

@@ -1,5 +1,6 @@
 /** A member that does not serve says why, once, and names the file or setting that is responsible. */
 import { expect, test } from 'vitest';
+import { DiskError } from '#00-introduction/world.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -128,4 +129,25 @@ test('removed servers with a read-only zoo.cfg restart, cannot elect one another
   zoo.member(5).kill();
   await restart(zoo, [1]);
   await zoo.simulation.runUntil(() => zoo.member(1).server !== null);
+});
+
+test.each([
+  [1, 'acceptedEpoch'],
+  [1, 'currentEpoch'],
+  [3, 'acceptedEpoch'],
+  [3, 'currentEpoch'],
+])('while server %i cannot write %s, the others serve, and it joins them later', async (id, name) => {
+  const zoo = await start();
+  const { disk } = zoo.member(id).machine.world;
+  const open = disk.open.bind(disk);
+  disk.open = (path, ...rest) => {
+    if (path.includes(name)) throw new DiskError('ENOSPC', path, `cannot open ${path}`);
+    return open(path, ...rest);
+  };
+  await restart(zoo, [1, 2, 3]);
+  await zoo.simulation.runFor(30_000);
+  expect(zoo.members.filter(({ server }) => !server).map((member) => Number(member.id))).toEqual([id]);
+  disk.open = open;
+  await zoo.simulation.runFor(10_000);
+  expect(zoo.member(id).server).not.toBeNull();
 });
