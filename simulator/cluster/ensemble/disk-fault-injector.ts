@@ -10,6 +10,7 @@ import type { CountedFault, DiskFaults } from '#simulator/world/disk/simulated-d
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const MAX_FREE_BYTES = 4000;
+const FAST_DISK: Partial<DiskFaults> = { syncMs: [1, 5], writeMs: [0, 1] };
 const SLOW_DISK: Partial<DiskFaults> = { syncMs: [5, 300], writeMs: [5, 100] };
 
 /** The next operation of this kind fails. */
@@ -49,6 +50,10 @@ export class DiskFaultInjector {
 
   repair(): void {
     for (const [device, healthy] of this.healthy) Object.assign(device, healthy);
+  }
+
+  speedUp(): void {
+    for (const [device, healthy] of this.healthy) Object.assign(device, Object.assign(healthy, FAST_DISK));
   }
 
   /** Damages one of the newest snapshots and logs. No server can tell a log's rotten last entry from a torn write. */

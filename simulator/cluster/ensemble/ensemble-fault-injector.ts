@@ -121,6 +121,11 @@ export class EnsembleFaultInjector {
     this.reviveUntilQuorum();
   }
 
+  /** A slow disk can make a busy learner miss syncLimit, so an ensemble that has one need not be stable. */
+  speedUpDisks(): void {
+    for (const disk of this.disks.values()) disk.speedUp();
+  }
+
   private strike(fault: EnsembleFault): void {
     if ('client' in fault) this.strikeClient(fault);
     else this.strikeServers(fault);

@@ -178,6 +178,7 @@ export class EnsembleFaultRun {
     const staysCalm = !this.has('zxid rollover') && !this.has('throttled requests');
     if (stateChecker && this.violation === null && staysCalm && !plan.isShort) {
       Object.assign(simulation.network.conditions, { resetProbability: 0, refuseProbability: 0, slowProbability: 0 });
+      faults.speedUpDisks();
       const lastFaultMs = Math.max(plan.durationMs + MAX_STALL_MS, simulation.nowMs);
       await simulation.run({ until: hasViolation, untilMs: lastFaultMs + SETTLING_MS });
       await simulation.run({ until: isDone, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
