@@ -25,9 +25,11 @@ test('detects indented code, but not inside fences', () => {
 });
 
 const pages = chapterPages().map((path) => ({ path, text: readFileSync(join(chaptersDirectory, path), 'utf8') }));
+const lessons = pages.filter(({ path }) => path.endsWith('/index.mdx'));
 
 test("finds the chapters' pages", () => {
-  expect(pages).toHaveLength(34);
+  expect(lessons).toHaveLength(34);
+  expect(pages.filter(({ path }) => path.endsWith('/deeper.mdx'))).toHaveLength(34);
 });
 
 // MDX has no indented code blocks and renders them as prose.
@@ -49,7 +51,7 @@ test('the position of an option does not give away the answer to a prediction', 
   }
 });
 
-test.each(pages)('$path opens with its objectives, and has a summary of at most five points', ({ text }) => {
+test.each(lessons)('$path opens with its objectives, and has a summary of at most five points', ({ text }) => {
   expect(text, 'put a :::learn block right after the front matter').toMatch(/^---\n(.+\n)+?---\n\n:::learn\n/);
   const [, summary = ''] = /\n## Summary\n([\s\S]*?)\n## /.exec(text) ?? [];
   expect([3, 4, 5], 'the number of points under ## Summary').toContain(summary.match(/^- /gm)?.length);

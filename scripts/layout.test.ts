@@ -2,6 +2,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { expect, test } from 'vitest';
+import { chapterText } from '#tests/harness/chapter-text.node.js';
 
 const project = join(import.meta.dirname, '..');
 const MAX_LESSON_FILES = 12;
@@ -20,7 +21,7 @@ test(`the top of a chapter folder, and of labs/runner, has at most ${MAX_LESSON_
 
 test("the top of a chapter folder has only the source files that the chapter's text lists or links", () => {
   const unnamed = globSync('chapters/[0-9]*/!(*.test).ts', { cwd: project }).filter((path) => {
-    const text = readFileSync(join(project, dirname(path), 'index.mdx'), 'utf8');
+    const text = chapterText(path.split('/')[1] as string).source;
     const named = Array.from(
       text.matchAll(/(?:\bfile=|\]\()([\w.-]+\.ts)\b/g),
       ([, name]) => `${dirname(path)}/${name}`,

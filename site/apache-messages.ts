@@ -14,7 +14,7 @@ export interface ApacheMessage {
   readonly summary: string;
   readonly causes: string;
   readonly remedy: string;
-  /** The folder of its chapter, and the anchor of the section that explains it. */
+  /** The chapter's page below /chapters/, and the anchor of the section that explains it. */
   readonly section: `${string}#${string}`;
   /** The scenario of a story that shows it. */
   readonly story?: string;
@@ -491,7 +491,7 @@ const connections: readonly ApacheMessage[] = [
       'The data or a multi is too large. A length in the hundreds of millions or more is another protocol: 1195725856 is the `GET ` of HTTP, and 369295617 begins a TLS handshake.',
     remedy:
       'Store less, or raise the system property `jute.maxbuffer` on all servers and clients. Point HTTP and TLS clients at their own ports.',
-    section: '06-network-protocol#data-close-to-the-size-limit',
+    section: '06-network-protocol/deeper#data-close-to-the-size-limit',
   },
   {
     id: 'packet-len',
@@ -501,7 +501,7 @@ const connections: readonly ApacheMessage[] = [
     causes:
       'The server does not limit its replies. A length of 1213486160 is the text `HTTP`: the client has connected to a web server.',
     remedy: "Raise `jute.maxbuffer` in the client's JVM, then delete the children or spread them over several parents.",
-    section: '06-network-protocol#too-many-children',
+    section: '06-network-protocol/deeper#too-many-children',
   },
   {
     id: 'unreasonable-length',
@@ -677,7 +677,7 @@ const client: readonly ApacheMessage[] = [
     causes: 'The name is misspelled or exists only inside another network, or its container is not running.',
     remedy:
       "Look the name up on the client's machine. The form is `zoo1:2181,zoo2:2181/chroot`, with no scheme and at most one path.",
-    section: '10-client-cnxn#the-connect-string-and-chroot',
+    section: '10-client-cnxn/deeper#the-connect-string-and-chroot',
   },
   {
     id: 'no-sasl',

@@ -30,6 +30,14 @@ export const parts: readonly Part[] = [
   { title: 'Theory and storage', about: 'consensus protocols, the storage engine, and successors', from: 28, to: 33 },
 ];
 
+export interface ChapterPage {
+  /** Relative to the project root. */
+  readonly file: string;
+  readonly url: string;
+  /** On its tab. */
+  readonly label: string;
+}
+
 export interface Chapter {
   /** Two digits. */
   readonly number: string;
@@ -42,8 +50,12 @@ export interface Chapter {
   /** The numbers of the chapters that its text relies on. */
   readonly prerequisites: readonly string[];
   readonly part: Part;
-  /** Relative to the project root. */
-  readonly page: string;
+  readonly lesson: ChapterPage;
+  /** Null if the chapter's subject is not in Apache's source. */
+  readonly tour: ChapterPage | null;
+  readonly deeper: ChapterPage;
+  /** Those three, in order. */
+  readonly pages: readonly ChapterPage[];
   /** Relative to the project root; null if the chapter has no facts.md. */
   readonly facts: string | null;
 }
@@ -87,8 +99,16 @@ const titles: readonly (readonly [folder: string, label: string, chinese: string
     ['33-outlook', 'Raft, etcd and KRaft', 'Raft与etcd', ['30']],
   ];
 
+/** The URL path of a chapter's lesson. */
+export const chapterUrl = (folder: string): string => `/chapters/${folder}`;
+
 export const chapters: readonly Chapter[] = titles.map(([folder, label, chinese, prerequisites], index) => {
   const facts = `chapters/${folder}/facts.md`;
+  const url = chapterUrl(folder);
+  const lesson = { file: `chapters/${folder}/index.mdx`, url, label: 'Lesson' };
+  const tour = { file: `chapters/${folder}/tour.mdx`, url: `${url}/tour`, label: "Apache's source" };
+  const deeper = { file: `chapters/${folder}/deeper.mdx`, url: `${url}/deeper`, label: 'Going deeper' };
+  const hasTour = pathExists(tour.file);
   return {
     number: folder.slice(0, 2),
     folder,
@@ -96,7 +116,10 @@ export const chapters: readonly Chapter[] = titles.map(([folder, label, chinese,
     chinese,
     prerequisites,
     part: parts.find(({ from, to }) => from <= index && index <= to) as Part,
-    page: `chapters/${folder}/index.mdx`,
+    lesson,
+    tour: hasTour ? tour : null,
+    deeper,
+    pages: hasTour ? [lesson, tour, deeper] : [lesson, deeper],
     facts: pathExists(facts) ? facts : null,
   };
 });
@@ -185,9 +208,6 @@ export function apiUrl(path: string): string | null {
 export const sitePageUrl = (page: string): string =>
   Object.keys(guides).find((url) => guides[url] === page) ?? page.replace(/^site|(\/index)?\.mdx?$/g, '');
 
-/** The URL path of a chapter. */
-export const chapterUrl = (folder: string): string => `/chapters/${folder}`;
-
 /** The URL paths of a lab's task and of its editor. */
 export const labUrl = (folder: string): string => `/labs/${folder}`;
 export const labEditorUrl = (folder: string): string => `${labUrl(folder)}/editor`;
@@ -207,7 +227,7 @@ export function allPages(): string[] {
   return [
     eveningPage,
     routesPage,
-    ...chapters.map(({ page }) => page),
+    ...chapters.flatMap(({ pages }) => pages.map(({ file }) => file)),
     ...chapters.flatMap(({ facts }) => (facts === null ? [] : [facts])),
     labsPage,
     teachersPage,

@@ -15,6 +15,7 @@ import labEditor from './plugins/lab-editor';
 import readingRoutes from './plugins/reading-routes';
 import referencePages from './plugins/reference-pages';
 import remarkChapterFooter from './plugins/remark-chapter-footer';
+import remarkChapterTabs from './plugins/remark-chapter-tabs';
 import remarkChapters from './plugins/remark-chapters';
 import remarkDiagrams from './plugins/remark-diagrams';
 import remarkFacts from './plugins/remark-facts';
@@ -80,7 +81,7 @@ const config: Config = {
         include: allPages(),
         numberPrefixParser: false,
         sidebarPath: './sidebars.ts',
-        breadcrumbs: true,
+        breadcrumbs: false,
         admonitions: { keywords: ['learn', 'zoowalk'], extendDefaults: true },
         editUrl: ({ docPath }: { docPath: string }) => editUrl(docPath),
         beforeDefaultRemarkPlugins: [
@@ -96,6 +97,7 @@ const config: Config = {
           remarkTours,
           remarkTranscripts,
           remarkChapterFooter,
+          remarkChapterTabs,
         ],
         remarkPlugins: [remarkSections, remarkProgress],
       },

@@ -1,8 +1,23 @@
 /** Derives each page's default front matter from its path. */
 import { basename, dirname } from 'node:path';
-import { chapterOf, chapterUrl, eveningPage, labEditorUrl, labsPage, labUrl, projectPath, sitePageUrl } from './book';
+import {
+  appendices,
+  type Chapter,
+  type ChapterPage,
+  chapterOf,
+  chapters,
+  chapterUrl,
+  eveningPage,
+  labEditorUrl,
+  labsPage,
+  labUrl,
+  pageId,
+  projectPath,
+  routesPage,
+  sitePageUrl,
+} from './book';
 import movedSections from './moved-sections.json';
-import { EVENING, labStep } from './src/routes/steps';
+import { EVENING, labStep, tourStep } from './src/routes/steps';
 
 type FrontMatter = Readonly<Record<string, unknown>>;
 
@@ -22,26 +37,51 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
     return { slug: labUrl(folder), sidebar_label: headingOf(content), ...lab, ...declared };
   }
   if (chapter === null) return declared;
-  const sidebarLabel = `${chapter.number} ${chapter.label}`;
   if (path.endsWith('/facts.md')) {
     return {
       slug: `${chapterUrl(chapter.folder)}/facts`,
       title: headingOf(content),
       description: `Facts about Apache ZooKeeper's behavior for chapter ${chapter.number}`,
       ...declared,
-      sidebar_label: sidebarLabel,
+      sidebar_label: `${chapter.number} ${chapter.label}`,
     };
   }
   return {
-    slug: chapterUrl(chapter.folder),
-    title: chapter.label,
+    ...pageFrontMatter(chapter, path),
+    ...paginationOf(path),
     ...declared,
-    sidebar_label: sidebarLabel,
+    displayed_sidebar: 'book',
     chapter: chapter.number,
     part: chapter.part.title,
-    step: chapter.number,
-    movedSections: (movedSections as Readonly<Record<string, unknown>>)[chapter.folder] ?? {},
   };
+}
+
+function pageFrontMatter({ number, folder, label, lesson, tour, deeper }: Chapter, path: string): FrontMatter {
+  if (path === lesson.file) {
+    return {
+      slug: lesson.url,
+      title: label,
+      sidebar_label: `${number} ${label}`,
+      step: number,
+      movedSections: (movedSections as FrontMatter)[folder] ?? {},
+    };
+  }
+  const named = (page: ChapterPage): FrontMatter => ({ slug: page.url, title: `${label}: ${page.label}` });
+  if (path === tour?.file) {
+    const description = `A tour of Apache's source for chapter ${number}`;
+    return { ...named(tour), description, step: tourStep(number), hide_table_of_contents: true };
+  }
+  const description = `Incidents, engineering detail and files for chapter ${number}`;
+  return { ...named(deeper), description, step: tour ? tourStep(number) : number, isAfterStep: true };
+}
+
+/** Previous and Next pass through each page of a chapter, although the sidebar has only the lesson. */
+function paginationOf(path: string): FrontMatter {
+  const order = [routesPage, ...chapters.flatMap(({ pages }) => pages.map(({ file }) => file)), ...appendices].map(
+    pageId,
+  );
+  const index = order.indexOf(pageId(path));
+  return { pagination_prev: order[index - 1], pagination_next: order[index + 1] };
 }
 
 /** Returns the first heading, without Markdown formatting. */

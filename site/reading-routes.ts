@@ -1,12 +1,17 @@
 /** The orders in which to read the book. A test checks that each step comes after its prerequisites. */
-import { labs } from './book';
-import { EVENING, labStep, type Route } from './src/routes/steps';
+import { chapters, labs } from './book';
+import { EVENING, labStep, type Route, tourStep } from './src/routes/steps';
 
 const hasLab = (number: string): boolean => labs.some((lab) => lab.number === number);
 
+const hasTour = (number: string): boolean => chapters.some((chapter) => chapter.number === number && chapter.tour);
+
+/** Follows each lesson with its tour, if it has one. */
+const withTours = (...ids: string[]): string[] => ids.flatMap((id) => (hasTour(id) ? [id, tourStep(id)] : [id]));
+
 /** Follows each chapter with its lab, if it has one. */
 const withLabs = (numbers: string): string[] =>
-  numbers.split(' ').flatMap((number) => (hasLab(number) ? [number, labStep(number)] : [number]));
+  numbers.split(' ').flatMap((number) => (hasLab(number) ? withTours(number, labStep(number)) : withTours(number)));
 
 export const readingRoutes: readonly Route[] = [
   {
@@ -20,13 +25,13 @@ export const readingRoutes: readonly Route[] = [
     title: 'One week',
     about: "The core chapters at about three hours a day. You follow Apache's server and write the core of Zab.",
     stages: [
-      { title: 'Day 1: the data model and watches', steps: ['00', 'lab 00', '01', '02'] },
-      { title: 'Day 2: sessions and the client', steps: ['09', '11', 'lab 11', '10'] },
-      { title: 'Day 3: the request path, and quorums', steps: ['07', '12', 'lab 07', '14'] },
-      { title: 'Day 4: a normal write', steps: ['lab 14', '17', 'lab 17'] },
-      { title: 'Day 5: leader election', steps: ['15', 'lab 15'] },
-      { title: 'Day 6: recovery', steps: ['29', 'lab 29', '16'] },
-      { title: 'Day 7: followers, locks and operations', steps: ['18', '21', '25', '26'] },
+      { title: 'Day 1: the data model and watches', steps: withTours('00', 'lab 00', '01', '02') },
+      { title: 'Day 2: sessions and the client', steps: withTours('09', '11', 'lab 11', '10') },
+      { title: 'Day 3: the request path, and quorums', steps: withTours('07', '12', 'lab 07', '14') },
+      { title: 'Day 4: a normal write', steps: withTours('lab 14', '17', 'lab 17') },
+      { title: 'Day 5: leader election', steps: withTours('15', 'lab 15') },
+      { title: 'Day 6: recovery', steps: withTours('29', 'lab 29', '16') },
+      { title: 'Day 7: followers, locks and operations', steps: withTours('18', '21', '25', '26') },
     ],
   },
   {

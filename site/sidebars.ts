@@ -21,9 +21,9 @@ const book = parts.map((part) => ({
   collapsible: false,
   items: chapters
     .filter((chapter) => chapter.part === part)
-    .map(({ page, number, label }) => ({
+    .map(({ lesson, number, label }) => ({
       type: 'doc' as const,
-      id: pageId(page),
+      id: pageId(lesson.file),
       label: `${number} ${label}`,
     })),
 }));

@@ -68,11 +68,10 @@ function openCheckouts(directories: readonly string[]): Checkout[] {
 
 function selectPages(numbers: readonly string[] | undefined): string[] {
   const pages = chapterPages();
-  return (
-    numbers?.map(
-      (number) =>
-        pages.find((page) => page.startsWith(`${number.padStart(2, '0')}-`)) ??
-        program.error(`There is no chapter ${number}. Give a number from 00 to ${pages.length - 1}.`),
-    ) ?? [...pages, STEP_LINKS_PAGE, MESSAGES_PAGE]
-  );
+  if (numbers === undefined) return [...pages, STEP_LINKS_PAGE, MESSAGES_PAGE];
+  return numbers.flatMap((number) => {
+    const selected = pages.filter((page) => page.startsWith(`${number.padStart(2, '0')}-`));
+    if (selected.length > 0) return selected;
+    return program.error(`There is no chapter ${number}. Give a number from 00 to ${pages.at(-1)?.slice(0, 2)}.`);
+  });
 }

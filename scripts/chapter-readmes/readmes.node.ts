@@ -1,6 +1,6 @@
 /** Renders the README of each chapter folder, and of chapters/, from the chapters' text and header comments. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { parse } from 'yaml';
 import { chapterPages } from '#tests/harness/chapter-text.node.js';
@@ -21,6 +21,7 @@ interface Chapter {
   /** The files at the top of the folder, in reading order. */
   readonly lesson: readonly SourceFile[];
   readonly support: readonly SourceFile[];
+  readonly hasTour: boolean;
   readonly hasFacts: boolean;
   readonly lab: Lab | undefined;
 }
@@ -29,7 +30,7 @@ const NOTICE = '<!-- Generated from index.mdx and the header comments. To update
 
 /** @returns Markdown by path below chapters/ */
 export function renderReadmes(labs: readonly Lab[]): Map<string, string> {
-  const chapters = chapterPages().map((page) => readChapter(page.replace('/index.mdx', ''), labs));
+  const chapters = [...new Set(chapterPages().map(dirname))].map((folder) => readChapter(folder, labs));
   return new Map([
     ['README.md', renderContents(chapters)],
     ...chapters.map((chapter) => [`${chapter.folder}/README.md`, renderChapter(chapter)] as const),
@@ -50,12 +51,13 @@ function readChapter(folder: string, labs: readonly Lab[]): Chapter {
     description,
     lesson: inReadingOrder(files.filter(isLesson), page),
     support: files.filter((file) => !isLesson(file)),
+    hasTour: globSync('tour.mdx', { cwd }).length > 0,
     hasFacts: globSync('facts.md', { cwd }).length > 0,
     lab: labs.find((lab) => lab.folder === folder),
   };
 }
 
-function renderChapter({ folder, title, description, lesson, support, hasFacts, lab }: Chapter): string {
+function renderChapter({ folder, title, description, lesson, support, hasTour, hasFacts, lab }: Chapter): string {
   const subfolders = [...new Set(support.map(({ name }) => name.replace(/\/.*/, '/')))];
   const rows = lesson.map(({ name, text }) => {
     const summary = firstSentence(headerCommentOf(text) ?? '').replaceAll('|', '\\|');
@@ -64,6 +66,8 @@ function renderChapter({ folder, title, description, lesson, support, hasFacts, 
       .join(', ')} |`;
   });
   const notes = [
+    hasTour && `${link('tour.mdx')} is the tour of Apache's source.`,
+    `${link('deeper.mdx')} has the optional reading.`,
     subfolders.length > 0 &&
       `A first reading can skip the support code in ${subfolders.map((name) => link(name)).join(', ')}.`,
     hasFacts && `${link('facts.md')} lists how Apache ZooKeeper behaves, and where Zoowalk differs.`,
@@ -72,7 +76,7 @@ function renderChapter({ folder, title, description, lesson, support, hasFacts, 
   return [
     NOTICE,
     `# ${folder.slice(0, 2)}. ${title}`,
-    `${description} The chapter's text is ${link('index.mdx')}, and [the contents](../README.md) list the others.`,
+    `${description} The lesson is ${link('index.mdx')}, and [the contents](../README.md) list the others.`,
     ...(lab ? [labNote(lab)] : []),
     ['| File, in reading order | What it is | In Apache ZooKeeper |', '|---|---|---|', ...rows].join('\n'),
     `${notes.flatMap((note) => (note ? `- ${note}` : [])).join('\n')}\n`,

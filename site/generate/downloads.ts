@@ -39,6 +39,6 @@ async function writeCode(outDir: string): Promise<void> {
 }
 
 async function writeTraces(outDir: string): Promise<void> {
-  const names = chapters.flatMap(({ page }) => scenariosIn(readProjectFile(page)));
+  const names = chapters.flatMap(({ tour }) => (tour ? scenariosIn(readProjectFile(tour.file)) : []));
   for (const name of names) writeData(outDir, `traces/${name}`, playerTrace(await loadTrace(name)));
 }

@@ -1,9 +1,9 @@
 /** Gives every page the routes through the book, with the title, the time and the prerequisites of each step. */
 import type { Plugin } from '@docusaurus/types';
-import { type Chapter, chapters, chapterUrl, eveningPage, type Lab, labs, labUrl, sitePageUrl } from '../book';
+import { type Chapter, chapters, eveningPage, type Lab, labs, labUrl, sitePageUrl } from '../book';
 import { readProjectFile } from '../project-file';
 import { readingRoutes } from '../reading-routes';
-import { EVENING, labStep, ROUTES_PLUGIN, type RoutesData, type Step } from '../src/routes/steps';
+import { EVENING, labStep, ROUTES_PLUGIN, type RoutesData, type Step, tourStep } from '../src/routes/steps';
 import { manifestOf } from './lab-editor';
 import { readingMinutes } from './reading-time';
 
@@ -24,12 +24,24 @@ export async function routesData(): Promise<RoutesData> {
     minutes: minutesOf(eveningPage),
     prerequisites: [],
   };
-  const steps = [evening, ...chapters.map(stepOfChapter), ...(await Promise.all(labs.map(stepOfLab)))];
+  const steps = [evening, ...chapters.flatMap(stepsOfChapter), ...(await Promise.all(labs.map(stepOfLab)))];
   return { steps, routes: readingRoutes };
 }
 
-function stepOfChapter({ number, label, folder, page, prerequisites }: Chapter): Step {
-  return { id: number, title: `${number} ${label}`, href: chapterUrl(folder), minutes: minutesOf(page), prerequisites };
+function stepsOfChapter({ number, label, lesson, tour, prerequisites }: Chapter): Step[] {
+  const title = `${number} ${label}`;
+  const first = { id: number, title, href: lesson.url, minutes: minutesOf(lesson.file), prerequisites };
+  if (tour === null) return [first];
+  return [
+    first,
+    {
+      id: tourStep(number),
+      title: `Tour ${number}: ${tour.label}`,
+      href: tour.url,
+      minutes: minutesOf(tour.file),
+      prerequisites: [number],
+    },
+  ];
 }
 
 async function stepOfLab({ number, folder }: Lab): Promise<Step> {

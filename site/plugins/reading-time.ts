@@ -5,17 +5,16 @@ const WORDS_PER_MINUTE = 150;
 /** What a reader stops for, with its minutes. */
 const STOPS: readonly (readonly [RegExp, number])[] = [
   [/<(Simulation|Trace)\b/g, 3],
-  [/^```\w+ file=|^<Steps\b/gm, 2],
+  [/^```\w+ file=|^<Steps?\b/gm, 2],
   [/^```mermaid|<Predict\b/gm, 1],
 ];
 
-const OPTIONAL_SECTIONS = /^## (Design note: .+|Going deeper|Further reading)\n[\s\S]*?(?=^## |$(?![\s\S]))/gm;
 const NOT_PROSE = /^---\n[\s\S]*?\n---\n|^```mermaid[\s\S]*?^```|^\[.+\]: .+$|\]\([^)]*\)/gm;
 
 /** Rounds to five minutes. */
 export function readingMinutes(markdown: string): number {
-  const text = markdown.replaceAll('\r\n', '\n').replace(OPTIONAL_SECTIONS, '');
+  const text = markdown.replaceAll('\r\n', '\n');
   const words = text.replace(NOT_PROSE, '').match(/\S*\w\S*/g)?.length ?? 0;
   const stopMinutes = STOPS.reduce((sum, [pattern, minutes]) => sum + minutes * (text.match(pattern)?.length ?? 0), 0);
-  return 5 * Math.round((words / WORDS_PER_MINUTE + stopMinutes) / 5);
+  return 5 * Math.max(1, Math.round((words / WORDS_PER_MINUTE + stopMinutes) / 5));
 }

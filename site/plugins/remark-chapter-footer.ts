@@ -1,9 +1,10 @@
-/** Generates each chapter's footer: its files, their Apache ZooKeeper counterparts, and links to its facts and labs. */
+/** Generates the end of "Going deeper": the chapter's files, their Apache ZooKeeper counterparts, and a link to its facts. */
 import type { Root } from 'mdast';
 import type { VFile } from 'vfile';
 import { inReadingOrder } from '../../scripts/chapter-readmes/file-index';
 import { readFacts } from '../../tests/harness/facts.node';
-import { apiUrl, chapterOf, chapterUrl, labs, labUrl, projectPath } from '../book';
+import { apiUrl, chapterOf, chapterUrl, projectPath } from '../book';
+import { readProjectFile } from '../project-file';
 import { sourceUrl } from '../repository';
 import { chapterFiles } from './code-map';
 import { element } from './element';
@@ -18,15 +19,14 @@ export interface ChapterFooterData {
     readonly apache: readonly string[];
   }[];
   readonly facts: { readonly href: string; readonly rows: number } | null;
-  readonly labs: readonly { readonly href: string; readonly number: string }[];
 }
 
 export default function remarkChapterFooter() {
   return (tree: Root, page: VFile): void => {
     const path = projectPath(page.path);
     const chapter = chapterOf(path);
-    if (chapter === null || path !== chapter.page) return;
-    const files = inReadingOrder(chapterFiles(chapter.folder), String(page.value));
+    if (chapter === null || path !== chapter.deeper.file) return;
+    const files = inReadingOrder(chapterFiles(chapter.folder), readProjectFile(chapter.lesson.file));
     const rows = [...readFacts().values()].filter((fact) => fact.chapter === chapter.folder).length;
     const data: ChapterFooterData = {
       files: files.map(({ name, path: file, summary, counterparts }) => ({
@@ -37,9 +37,6 @@ export default function remarkChapterFooter() {
         apache: counterparts.map(({ apache }) => apache),
       })),
       facts: chapter.facts === null ? null : { href: `${chapterUrl(chapter.folder)}/facts`, rows },
-      labs: labs
-        .filter(({ number }) => number === chapter.number)
-        .map(({ folder, number }) => ({ href: labUrl(folder), number })),
     };
     if (data.files.length === 0 && data.facts === null) return;
     tree.children.push(

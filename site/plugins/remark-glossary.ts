@@ -8,7 +8,7 @@ import { replaceInText } from './replace-in-text';
 
 export default function remarkGlossary() {
   return (tree: Root, page: VFile): void => {
-    if (!/^(chapters\/.*index\.mdx|labs\/)/.test(projectPath(page.path))) return;
+    if (!/^(chapters\/.*\.mdx|labs\/)/.test(projectPath(page.path))) return;
     const seen = new Set<string>();
     replaceInText(tree, TERM_PATTERN, SKIPPED_NODE_TYPES, ([word]) => {
       const entry = definitions.get(word);

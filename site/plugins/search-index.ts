@@ -33,20 +33,15 @@ export default function searchIndex(): Plugin {
     name: 'zoowalk-search-index',
     async postBuild({ baseUrl, outDir, plugins }) {
       const content = plugins.find(({ name }) => name === 'docusaurus-plugin-content-docs')?.content as LoadedContent;
-      const [{ docs, sidebars }] = content.loadedVersions as [LoadedVersion];
+      const [{ docs }] = content.loadedVersions as [LoadedVersion];
       const facts = factSections();
       const questions = questionsByTarget();
-      const pages = docs.map(({ id, source, permalink, title, frontMatter, sidebar = '' }): IndexedPage => {
+      const pages = docs.map(({ source, permalink, title, frontMatter, sidebar = '' }): IndexedPage => {
         const path = permalink.slice(baseUrl.length).replace(/\/?$/, '/');
         const file = projectPath(source.replace('@site', join(project, 'site')));
-        const chapter = chapters.find(({ page }) => page === file);
+        const chapter = chapters.find(({ lesson }) => lesson.file === file);
         const terms = glossary.filter((entry) => entry.chapter === chapter?.folder).map(({ term }) => term);
-        const part = sidebars[sidebar]?.find(
-          (item) => item.type === 'category' && item.items.some((each) => 'id' in each && each.id === id),
-        );
-        const breadcrumb = [SIDEBAR_LABELS[sidebar], part?.type === 'category' ? part.label : undefined].filter(
-          (label) => label !== undefined,
-        );
+        const breadcrumb = [SIDEBAR_LABELS[sidebar], frontMatter.part].filter((label) => typeof label === 'string');
         const keywords = chapter ? [chapter.label] : (frontMatter.keywords ?? []);
         const own = sectionsOf(file, title, frontMatter.description ?? '', keywords).map(
           ([heading, anchor, text, aliases = []]): Section => {

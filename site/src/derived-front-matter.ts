@@ -1,5 +1,5 @@
 import { useDoc } from '@docusaurus/plugin-content-docs/client';
-import type { MovedSections } from './theme/DocItem/Content/use-moved-sections';
+import type { MovedSections } from './moved-sections';
 
 /** What front-matter.ts adds to some pages. */
 interface DerivedFrontMatter {
@@ -8,6 +8,8 @@ interface DerivedFrontMatter {
   readonly editor?: string;
   /** The page's ID on the routes. */
   readonly step?: string;
+  /** Whether the page is optional reading after that step, and no step itself. */
+  readonly isAfterStep?: boolean;
   readonly movedSections?: MovedSections;
 }
 

@@ -22,7 +22,7 @@ test.each(routes)('each step of the route $id comes after its prerequisites', (r
   expect(missing).toEqual([]);
 });
 
-test('the route in depth has every chapter and every lab once', () => {
+test('the route in depth has every lesson, tour and lab once', () => {
   expect(['evening', ...stepIdsOf(depth)].sort()).toEqual(steps.map(({ id }) => id).sort());
 });
 
@@ -40,10 +40,8 @@ describe('reading time', () => {
     expect(readingMinutes('<Simulation scenario="a" />\n```ts file=a.ts\n```\n'.repeat(4))).toBe(20);
   });
 
-  test('leaves out optional sections and link definitions, but not the sections after them', () => {
-    const note = `## Design note: a choice\n${words(3000)}\n`;
-    const optional = `${note}## Going deeper\n${words(3000)}\n### More\n${words(3000)}\n`;
-    expect(readingMinutes(`${optional}## Summary\n${words(1500)}\n[\`A\`]: ${words(3000)}\n${optional}`)).toBe(10);
+  test('leaves out link definitions', () => {
+    expect(readingMinutes(`${words(1500)}\n[\`A\`]: ${words(3000)}\n`)).toBe(10);
   });
 
   test('is shown in hours and minutes', () => {
@@ -60,7 +58,7 @@ describeSite('following a route', (site) => {
   }
 
   async function goOn(page: Page, path: string): Promise<void> {
-    await page.locator('.pagination-nav__link--next').click();
+    await page.locator(`.pagination-nav__link--next[href$="${path}/"]`).click();
     await page.waitForURL(`**${path}/`);
   }
 
@@ -87,6 +85,10 @@ describeSite('following a route', (site) => {
       await chooseWeek(page);
       await page.locator('[data-route="week"]').getByRole('link', { name: '14 Quorums and consistency' }).click();
       await page.getByLabel('I have finished this page').check();
+      await goOn(page, '/chapters/14-leader-election/tour');
+      await page.getByRole('link', { name: 'Going deeper', exact: true }).click();
+      await page.getByRole('heading', { name: 'Code in this chapter' }).waitFor();
+      expect(await page.getByLabel('I have finished').count()).toBe(0);
       await goOn(page, '/labs/14-leader-election');
       await goOn(page, '/chapters/17-leader');
       await page.reload();
@@ -103,15 +105,33 @@ describeSite('following a route', (site) => {
     });
   });
 
+  test('a chapter that was finished in a release counts with its tour, and each can be unchecked', async () => {
+    await site.visit('/routes', {}, async (page) => {
+      await page.evaluate(() => localStorage.setItem('zoowalk.done', '17'));
+      await chooseWeek(page);
+      await page.reload();
+      await status(page).getByText(`2 of ${weekLength} done`).waitFor();
+      for (const [index, title] of ['Tour 17', '17 '].entries()) {
+        await page.locator('[data-route="week"]').getByLabel(`I have finished ${title}`).uncheck();
+        await page.reload();
+        await status(page)
+          .getByText(`${1 - index} of ${weekLength} done`)
+          .waitFor();
+      }
+    });
+  });
+
   test('a page that is not on the route offers the first unfinished step', async () => {
     await site.visit('/routes', {}, async (page) => {
       await chooseWeek(page);
       await page.locator('[data-route="week"]').getByLabel('I have finished 00 Introduction').check();
       await page.locator('.menu__link', { hasText: '04 Serialization' }).click();
       await page.waitForURL('**/04-serialization/');
+      await goOn(page, '/chapters/04-serialization/tour');
+      await goOn(page, '/chapters/04-serialization/deeper');
       await goOn(page, '/chapters/05-jute');
-      await status(page).getByRole('link', { name: 'Lab 00' }).click();
-      await page.waitForURL('**/labs/00-introduction/');
+      await status(page).getByRole('link', { name: 'Tour 00' }).click();
+      await page.waitForURL('**/00-introduction/tour/');
     });
   });
 });

@@ -28,7 +28,7 @@ const urlsFor = (query: string, limit: number): string[] =>
 /** @param places as in search-queries.txt */
 function expectFound(query: string, places: readonly string[], limit = 3): void {
   const patterns = places.map((place) =>
-    /^\d\d$/.test(place) ? `chapters/${place}[^/]+/#` : `\\b${place.replace(/#|$/, '/#')}`,
+    /^\d\d$/.test(place) ? `chapters/${place}[^/]+/(tour/|deeper/)?#` : `\\b${place.replace(/#|$/, '/#')}`,
   );
   const message = `the search for "${query}" misses its page; see "Search" in site/README.md`;
   expect.soft(urlsFor(query, limit), message).toContainEqual(expect.stringMatching(patterns.join('|')));

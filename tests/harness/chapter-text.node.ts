@@ -50,14 +50,17 @@ export interface PageFigures {
 
 export type Page = PageText & PageFigures;
 
-/** @param folder such as `17-leader` */
-export const chapterText = (folder: string): Page => pageAt(join(chaptersDirectory, folder, 'index.mdx'));
+/** The lesson, the tour and "Going deeper" as one text, so that a figure can move between them. */
+export const chapterText = (folder: string): Page =>
+  pageAt(pagesOf(folder).map((page) => join(chaptersDirectory, page)));
 
 /** @param page a path in site/, such as `operations/limits.md` */
 export const siteText = (page: string): Page => pageAt(join(chaptersDirectory, '../site', page));
 
-export function pageAt(path: string, isUpdating: () => boolean = isUpdatingSnapshots): Page {
+export function pageAt(files: string | readonly string[], isUpdating: () => boolean = isUpdatingSnapshots): Page {
+  const paths = [files].flat();
   const assertFigure = (locate: (page: string) => Figure): void => {
+    const path = pathWith(paths, locate);
     const page = readFileSync(path, 'utf8');
     const { start, current, updated } = locateIn(path, page, locate);
     if (current === updated) return;
@@ -77,7 +80,7 @@ export function pageAt(path: string, isUpdating: () => boolean = isUpdatingSnaps
     });
   };
   return {
-    ...pageText(path),
+    ...pageText(paths),
     says: (literals, ...values) => assertFigure((page) => sentenceFigure(page, literals, values)),
     hasTable: (header, rows) => assertFigure((page) => tableFigure(page, header, rows)),
     hasFence: (phrase, lines) => assertFigure((page) => fenceFigure(page, phrase, lines)),
@@ -89,6 +92,14 @@ function isUpdatingSnapshots(): boolean {
   return expect.getState().snapshotState?.snapshotUpdateState === 'all';
 }
 
+/** @throws {FigureError} unless the figure occurs exactly once in all the files together */
+function pathWith(paths: readonly string[], locate: (page: string) => Figure): string {
+  const { start } = locateIn(paths.join(', '), readAll(paths), locate);
+  return paths.find((_, index) => start <= readAll(paths.slice(0, index + 1)).length) as string;
+}
+
+const readAll = (paths: readonly string[]): string => paths.map((path) => readFileSync(path, 'utf8')).join('\n');
+
 function locateIn(path: string, page: string, locate: (page: string) => Figure): Figure {
   try {
     return locate(page);
@@ -97,8 +108,9 @@ function locateIn(path: string, page: string, locate: (page: string) => Figure):
   }
 }
 
-function pageText(path: string): PageText {
-  const source = readFileSync(path, 'utf8');
+function pageText(paths: readonly string[]): PageText {
+  const path = paths.join(', ');
+  const source = readAll(paths);
   const prose = source.replace(/\s+/g, ' ');
   const lines = source.split('\n');
   const sliceFrom = (text: string, phrase: string): string => {
@@ -127,11 +139,13 @@ function pageText(path: string): PageText {
   };
 }
 
-/** Returns the path of each chapter's page, relative to `chaptersDirectory`. */
-export const chapterPages = (): string[] =>
-  readdirSync(chaptersDirectory)
-    .map((folder) => `${folder}/index.mdx`)
+const pagesOf = (folder: string): string[] =>
+  ['index', 'tour', 'deeper']
+    .map((name) => `${folder}/${name}.mdx`)
     .filter((page) => existsSync(join(chaptersDirectory, page)));
+
+/** Returns the paths of all chapters' pages, relative to `chaptersDirectory`. */
+export const chapterPages = (): string[] => readdirSync(chaptersDirectory).flatMap(pagesOf);
 
 /** Groups digits as the book does: 65,459. */
 export const formatThousands = (value: number): string => value.toLocaleString('en-US');

@@ -9,24 +9,17 @@ interface Props {
   readonly 'data-foot': string;
 }
 
-/** Lists a chapter's files, with links to its labs and facts. */
+/** Lists a chapter's files, with a link to its facts. */
 export default function ChapterFooter({ 'data-foot': json }: Props): ReactNode {
-  const { files, facts, labs } = JSON.parse(json) as ChapterFooterData;
+  const { files, facts } = JSON.parse(json) as ChapterFooterData;
   const hasCounterparts = files.some(({ apache }) => apache.length > 0);
   return (
     <>
-      <p>
-        {labs.map(({ href, number }) => (
-          <span key={href}>
-            <Link to={href}>Lab {number}</Link> has you implement part of this code.{' '}
-          </span>
-        ))}
-        {facts !== null && (
-          <>
-            Apache ZooKeeper's behavior is documented in <Link to={facts.href}>{facts.rows} facts</Link>.{' '}
-          </>
-        )}
-      </p>
+      {facts !== null && (
+        <p>
+          Apache ZooKeeper's behavior is documented in <Link to={facts.href}>{facts.rows} facts</Link>.
+        </p>
+      )}
       {files.length > 0 && (
         <Table>
           <thead>

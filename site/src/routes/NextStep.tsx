@@ -8,22 +8,26 @@ import { useProgress } from './use-progress';
 
 interface Props {
   readonly stepId: string;
+  /** Whether the page is optional reading between that step and the next. */
+  readonly isAfterStep?: boolean;
   /** Shown in place of the neighboring steps if the reader has chosen no route that includes this one. */
   readonly fallback?: ReactNode;
 }
 
 /** The end of a chapter or a lab: lets the reader check it off, and leads on along their route. */
-export default function NextStep({ stepId, fallback }: Props): ReactNode {
+export default function NextStep({ stepId, isAfterStep = false, fallback }: Props): ReactNode {
   const { chosen, stepsOf, isDone, setDone } = useProgress();
   const steps = chosen === null ? [] : stepsOf(chosen);
   const index = steps.findIndex(({ id }) => id === stepId);
-  const [previous, next] = [steps[index - 1], steps[index + 1]];
+  const [previous, next] = [steps[isAfterStep ? index : index - 1], steps[index + 1]];
   return (
     <div className={styles.next}>
-      <label className={styles.choice}>
-        <input type="checkbox" checked={isDone(stepId)} onChange={(event) => setDone(stepId, event.target.checked)} />I
-        have finished this {stepId.startsWith('lab') ? 'lab' : 'page'}
-      </label>
+      {!isAfterStep && (
+        <label className={styles.choice}>
+          <input type="checkbox" checked={isDone(stepId)} onChange={(event) => setDone(stepId, event.target.checked)} />
+          I have finished this {stepId.startsWith('lab') ? 'lab' : 'page'}
+        </label>
+      )}
       {chosen === null ? (
         <p className={styles.status}>
           <span>

@@ -2,7 +2,7 @@
 
 /** A page to read or a lab to do. */
 export interface Step {
-  /** `evening`, a chapter's number, or `lab 17`. Readers' browsers store these. */
+  /** `evening`, a chapter's number for its lesson, `tour 17` or `lab 17`. Readers' browsers store these. */
   readonly id: string;
   readonly title: string;
   readonly href: string;
@@ -27,6 +27,8 @@ export interface RoutesData {
 export const ROUTES_PLUGIN: string = 'zoowalk-reading-routes';
 export const ROUTES_URL: string = '/routes';
 export const EVENING: string = 'evening';
+
+export const tourStep = (chapter: string): string => `tour ${chapter}`;
 
 /** @param lab its number or its folder */
 export const labStep = (lab: string): string => `lab ${lab.slice(0, 2)}`;

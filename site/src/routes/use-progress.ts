@@ -1,10 +1,12 @@
 /** The route that the reader has chosen and the steps that they have finished, kept in the browser's local storage. */
 import { useStorageSlot } from '@docusaurus/theme-common';
 import { usePluginData } from '@docusaurus/useGlobalData';
-import { ROUTES_PLUGIN, type Route, type RoutesData, type Step, stepIdsOf } from './steps';
+import { ROUTES_PLUGIN, type Route, type RoutesData, type Step, stepIdsOf, tourStep } from './steps';
 
 const ROUTE_KEY = 'zoowalk.route';
-const DONE_KEY = 'zoowalk.done';
+const DONE_KEY = 'zoowalk.finished';
+/** From releases in which a chapter's number stood for both its lesson and its tour. */
+const RELEASED_DONE_KEY = 'zoowalk.done';
 
 export interface Progress extends RoutesData {
   readonly chosen: Route | null;
@@ -21,11 +23,16 @@ export interface Progress extends RoutesData {
   setDone(id: string, isDone: boolean): void;
 }
 
+const splitIds = (ids: string | null): string[] => (ids ? ids.split(',') : []);
+
 export function useProgress(): Progress {
   const { steps, routes } = usePluginData(ROUTES_PLUGIN) as RoutesData;
   const [routeId, routeSlot] = useStorageSlot(ROUTE_KEY);
   const [doneIds, doneSlot] = useStorageSlot(DONE_KEY);
-  const done = doneIds ? doneIds.split(',') : [];
+  const [releasedIds] = useStorageSlot(RELEASED_DONE_KEY);
+  const withTour = (id: string): string[] =>
+    steps.some((each) => each.id === tourStep(id)) ? [id, tourStep(id)] : [id];
+  const done = doneIds === null ? splitIds(releasedIds).flatMap(withTour) : splitIds(doneIds);
   const step = (id: string): Step => steps.find((each) => each.id === id) as Step;
   const chosen = routes.find(({ id }) => id === routeId) ?? null;
   const begun = routes.filter((route) => done.length > 0 && done.every((id) => stepIdsOf(route).includes(id)));

@@ -1,5 +1,6 @@
 /** Maps the elements that the remark plugins emit, and the components that pages use, to React components. */
 import ChapterFooter from '@site/src/components/ChapterFooter';
+import ChapterTabs from '@site/src/components/ChapterTabs';
 import Diagram, { DeferredDiagram } from '@site/src/components/diagram';
 import Hint from '@site/src/components/Hint';
 import hintStyles from '@site/src/components/hint.module.css';
@@ -54,6 +55,7 @@ export default {
   code: Code,
   table: Table,
   'code-snippet': Snippet,
+  'chapter-tabs': ChapterTabs,
   'svg-diagram': Diagram,
   'deferred-diagram': DeferredDiagram,
   'fact-ref': FactRef,

@@ -1,18 +1,20 @@
 import { useHistory, useLocation } from '@docusaurus/router';
 import { useBaseUrlUtils } from '@docusaurus/useBaseUrl';
+import { linkedScenario } from '@simulator/player/run-link.js';
+import { type MovedSections, movedTo } from '@site/src/moved-sections';
 import { useEffect } from 'react';
-
-/** For each former heading of a page, its text's place today: a fragment, or a URL path with a fragment. */
-export type MovedSections = Readonly<Record<string, string>>;
 
 /** Forwards a link to a former heading. Only the browser sees the fragment, so a redirect page could not do this. */
 export function useMovedSections(moved: MovedSections): void {
   const history = useHistory();
   const { withBaseUrl } = useBaseUrlUtils();
-  const anchor = useLocation().hash.slice(1);
-  const target = Object.hasOwn(moved, anchor) ? withBaseUrl(moved[anchor] as string) : null;
+  const target = movedTo(moved, useLocation().hash.slice(1));
   useEffect(() => {
-    // The query can describe a simulation on this page.
-    if (target !== null) history.replace(target.startsWith('#') ? history.location.search + target : target);
-  }, [history, target]);
+    if (target === null) return;
+    const [path = '', hash] = target.split('#');
+    const { pathname, search } = history.location;
+    // A link to a run stays with its panel, whatever fragment was copied along with it.
+    if (path !== '' && linkedScenario(search) !== null) return;
+    history.replace({ pathname: path === '' ? pathname : withBaseUrl(path), search, hash });
+  }, [history, withBaseUrl, target]);
 }

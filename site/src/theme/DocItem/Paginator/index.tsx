@@ -5,6 +5,6 @@ import Paginator from '@theme-original/DocItem/Paginator';
 import type { ReactNode } from 'react';
 
 export default function DocItemPaginator(): ReactNode {
-  const { step } = useDerivedFrontMatter();
-  return step ? <NextStep stepId={step} fallback={<Paginator />} /> : <Paginator />;
+  const { step, isAfterStep = false } = useDerivedFrontMatter();
+  return step ? <NextStep stepId={step} isAfterStep={isAfterStep} fallback={<Paginator />} /> : <Paginator />;
 }
