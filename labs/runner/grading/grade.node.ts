@@ -1,5 +1,5 @@
 /**
- * Grades a learner's file layer by layer, stopping at the first layer that fails.
+ * Grades a learner's file in stages, each of which runs only if those before it have passed:
  *
  *     unit checks → simulated server, differential test and exhaustive search → budgets → benchmark
  *     types

@@ -5,7 +5,7 @@ import type { UnwrittenGap } from './unwritten.js';
 
 export type Layer = 'types' | 'unit' | 'simulation' | 'comparison' | 'search' | 'budget' | 'benchmark';
 
-/** In report order. For a learner, grading stops at the first layer that fails. */
+/** In report order. */
 export const LAYERS: readonly Layer[] = ['unit', 'types', 'simulation', 'comparison', 'search', 'budget', 'benchmark'];
 
 export interface CheckInfo {
