@@ -69,6 +69,7 @@ const config: Config = {
   clientModules: [
     './src/highlight-anchor.ts',
     './src/empty-root.ts',
+    './src/components/apache/dialog-history.ts',
     ...(isLocalBuild ? ['./src/reload-if-stale.ts'] : []),
   ],
   plugins: [

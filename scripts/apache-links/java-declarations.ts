@@ -6,6 +6,7 @@ export interface Declaration {
   readonly name: string;
   /** The one-based line of the name. */
   readonly line: number;
+  readonly lastLine: number;
   readonly lengthChars: number;
 }
 
@@ -25,7 +26,8 @@ export function javaDeclarations(text: string): Declaration[] {
       if (definition === null) return !LOCAL_SCOPES.has(kind);
       const name = source.slice(definition.from, definition.to);
       const line = source.slice(0, definition.from).split('\n').length;
-      declarations.push({ name: [...enclosingTypes, name].join('.'), line, lengthChars: to - from });
+      const lastLine = line + source.slice(definition.from, to).split('\n').length - 1;
+      declarations.push({ name: [...enclosingTypes, name].join('.'), line, lastLine, lengthChars: to - from });
       if (TYPES.has(kind)) enclosingTypes.push(name);
       return TYPES.has(kind);
     },

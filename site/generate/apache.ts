@@ -4,18 +4,24 @@
  */
 import { join } from 'node:path';
 import { javaDeclarations } from '../../scripts/apache-links/java-declarations';
+import { definedUrls } from '../../scripts/apache-links/page-links';
+import { APACHE_LINKS_FILE, allHandlers } from '../../simulator/player/handlers/handler-table';
 import { peersAreRequired } from '../../tests/peers/peers.node';
 import type { JavaFiles } from '../../traces/java-sources.node';
 import { counterpartRows } from '../plugins/code-map';
+import { extractSymbol, parseSource } from '../plugins/source-symbols';
 import { readProjectFile } from '../project-file';
+import { sourceUrl } from '../repository';
 import {
   APACHE_INDEX,
   APACHE_LICENSE,
   type ApacheFile,
   type ApacheIndex,
+  type Counterpart,
   HOW_TO_GET_JAVA,
   isJavaName,
   type JavaPlace,
+  placeOfUrl,
 } from '../src/components/apache/format';
 import { writeData, writeFile } from './output';
 
@@ -40,17 +46,46 @@ export async function writeApacheSource(outDir: string): Promise<void> {
 function writeJavaFiles(outDir: string, files: JavaFiles, isComplete: boolean): void {
   const rows = counterpartRows().filter(({ apache }) => isJavaName(apache));
   const places = new Map(rows.map(({ apache }) => [apache, findName(apache, files)]));
+  const tags = rows.map(({ apache, href, ours }) => ({ label: ours, href, place: places.get(apache) ?? null }));
+  const handlers = handlerLinks();
   for (const [path, text] of files) {
-    const labels = new Map(
-      rows.flatMap(({ apache, href, ours }) => (places.get(apache)?.path === path ? [[href, ours]] : [])),
-    );
-    const counterparts = Array.from(labels, ([href, label]) => ({ label, href }));
-    writeData(outDir, `apache/${path}`, { text, counterparts } satisfies ApacheFile);
+    const inFile = (links: readonly PlacedLink[]): Counterpart[] =>
+      withRanges(
+        links.filter(({ place }) => place?.path === path),
+        text,
+      );
+    writeData(outDir, `apache/${path}`, {
+      text,
+      counterparts: inFile(tags),
+      handlers: inFile(handlers),
+    } satisfies ApacheFile);
   }
   const index: ApacheIndex = { isComplete, paths: [...files.keys()], names: Object.fromEntries(places) };
   writeData(outDir, APACHE_INDEX, index);
   // Zoowalk has the same license, and ZooKeeper's jars do not contain it.
   writeFile(join(outDir, APACHE_LICENSE), readProjectFile('LICENSE'));
+}
+
+interface PlacedLink extends Omit<Counterpart, 'ranges'> {
+  readonly place: JavaPlace | null;
+}
+
+function handlerLinks(): PlacedLink[] {
+  const urls = definedUrls(readProjectFile(APACHE_LINKS_FILE));
+  return allHandlers.map(({ path, symbol, apache }) => ({
+    label: symbol,
+    href: sourceUrl(path, extractSymbol(parseSource(path, readProjectFile(path)), symbol).fromLine),
+    place: placeOfUrl(urls.get(apache ?? '') ?? ''),
+  }));
+}
+
+function withRanges(links: readonly PlacedLink[], java: string): Counterpart[] {
+  const members = links.length === 0 ? [] : javaDeclarations(java).filter(({ name }) => name.includes('.'));
+  return links.map(({ label, href, place }) => {
+    const member = members.find(({ line }) => line === place?.line);
+    const overloads = members.filter(({ name }) => name === member?.name);
+    return { label, href, ranges: overloads.map(({ line, lastLine }) => [line, lastLine]) };
+  });
 }
 
 /** @param name from an `@apache` tag, such as `server.quorum.Leader#propose` or `curator.LeaderLatch` */

@@ -6,8 +6,7 @@ import SourceCode from '../../reference/viewer/SourceCode';
 import { useData } from '../../use-data';
 import LongName from '../LongName';
 import styles from './apache.module.css';
-import { APACHE_INDEX, type ApacheIndex, type JavaPlace, placeOfUrl } from './format';
-import type { Target } from './index';
+import { APACHE_INDEX, type ApacheIndex, counterpartsAt, type JavaPlace, placeOfUrl, type Target } from './format';
 import { Credit, GitHubLink, useJavaFile, WithoutJava } from './java-file';
 
 interface Props {
@@ -55,13 +54,15 @@ function File({ target }: Pick<Props, 'target'>): ReactNode {
   const file = useJavaFile(place?.path);
   if (typeof file === 'string' || place === null)
     return <WithoutJava status={typeof file === 'string' ? file : 'missing'} url={url} />;
+  const counterparts = counterpartsAt(file, place.line ?? 0);
   return (
     <>
-      {file.counterparts.length > 0 && (
+      {counterparts.length > 0 && (
         <p className={styles.links} data-counterparts>
           In Zoowalk:
-          {file.counterparts.map(({ label, href }) => (
-            <Link key={href} to={href}>
+          {counterparts.map(({ label, href }) => (
+            // A page of the site takes the place of the dialog's entry in the history.
+            <Link key={href} to={href} replace={href.startsWith('/') || undefined}>
               {label}
             </Link>
           ))}

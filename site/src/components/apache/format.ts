@@ -12,8 +12,23 @@ export interface ApacheIndex {
 
 export interface ApacheFile {
   readonly text: string;
-  readonly counterparts: readonly { readonly label: string; readonly href: string }[];
+  /** From the `@apache` tags, most of which belong to a whole file of ours. */
+  readonly counterparts: readonly Counterpart[];
+  /** From the simulations' table, which pairs single functions. Each is offered only within its Java method. */
+  readonly handlers: readonly Counterpart[];
 }
+
+export interface Counterpart {
+  readonly label: string;
+  readonly href: string;
+  /** The Java member that it corresponds to, with a range for each overload. Empty for the file's own class. */
+  readonly ranges: readonly LineRange[];
+}
+
+export type LineRange = readonly [first: number, last: number];
+
+/** A link's URL, or a name from an `@apache` tag. */
+export type Target = { readonly url: string } | { readonly name: string };
 
 export interface JavaPlace {
   readonly path: string;
@@ -32,4 +47,16 @@ export function placeOfUrl(url: string): JavaPlace | null {
   const location = parseUrl(url);
   const path = /\/src\/main\/java\/(.+\.java)$/.exec(location?.path ?? '')?.[1];
   return location && path ? { path, line: location.line } : null;
+}
+
+/** Orders a file's counterparts for a line: those of the innermost member around it, then the class's, then the others. */
+export function counterpartsAt({ counterparts, handlers }: ApacheFile, line: number): Counterpart[] {
+  const rank = ({ ranges }: Counterpart): number => {
+    const around = ranges.find(([first, last]) => first <= line && line <= last);
+    // Of nested members, the innermost begins last.
+    return around?.[0] ?? (ranges.length === 0 ? 0 : -1);
+  };
+  const sorted = [...handlers.filter((each) => rank(each) > 0), ...counterparts].sort((a, b) => rank(b) - rank(a));
+  // A tag and the table can name the same function, with and without its comment.
+  return [...new Map(sorted.map((each) => [each.href.replace(/#.*|$/, each.label), each])).values()];
 }

@@ -2,34 +2,28 @@
  * Opens Apache's source in place. One listener serves every link to it, whichever component has drawn the link. The links
  * themselves lead to GitHub, for a new tab and for a reader without JavaScript.
  */
-import { useLocation } from '@docusaurus/router';
 import clsx from 'clsx';
-import { lazy, type ReactNode, Suspense, useEffect, useState } from 'react';
+import { lazy, type ReactNode, Suspense, useEffect } from 'react';
 import LongName from '../LongName';
 import styles from './apache.module.css';
-import { isJavaName, placeOfUrl } from './format';
+import { leaveDialogEntry, useDialogHistory } from './dialog-history';
+import { isJavaName, placeOfUrl, type Target } from './format';
 
 const SourceDialog = lazy(() => import('./SourceDialog'));
 
-/** A link's URL, or a name from an `@apache` tag. */
-export type Target = { readonly url: string } | { readonly name: string };
-
 export default function ApacheSource(): ReactNode {
-  const [target, setTarget] = useState<Target | null>(null);
-  const location = useLocation();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: a link in the dialog, or Back, leads to another page
-  useEffect(() => setTarget(null), [location]);
+  const [target, open] = useDialogHistory();
   useEffect(() => {
     const onClick = (event: MouseEvent): void => {
       const clicked = targetOf(event);
       if (clicked === null) return;
       event.preventDefault();
-      setTarget(clicked);
+      open(clicked);
     };
     document.addEventListener('click', onClick);
     return () => document.removeEventListener('click', onClick);
-  }, []);
-  return <Suspense>{target !== null && <SourceDialog target={target} onClose={() => setTarget(null)} />}</Suspense>;
+  }, [open]);
+  return <Suspense>{target !== null && <SourceDialog target={target} onClose={leaveDialogEntry} />}</Suspense>;
 }
 
 function targetOf({ target, ctrlKey, metaKey, shiftKey, altKey }: MouseEvent): Target | null {
