@@ -71,10 +71,14 @@ function parseHtml(html: string): Page {
 
 /** The links and anchors that the viewer draws. */
 function parseReferencePage(page: ReferencePage): Page {
-  if (page.kind === 'api') return parseHtml(page.html);
+  const related = page.related.map(({ href }) => href);
+  if (page.kind === 'api') {
+    const { urls, hasAnchor } = parseHtml(page.html);
+    return { urls: [...urls, ...related], hasAnchor };
+  }
   const lineCount = page.text.trimEnd().split('\n').length;
   return {
-    urls: [...page.links.map(([, , , href]) => href), ...page.related.map(({ href }) => href)],
+    urls: [...page.links.map(([, , , href]) => href), ...related],
     hasAnchor: (anchor) => /^L[1-9]\d*$/.test(anchor) && Number(anchor.slice(1)) <= lineCount,
   };
 }

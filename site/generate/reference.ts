@@ -6,7 +6,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { removeTree } from '../../chapters/runtime/node/file-tree.node';
-import { project } from '../book';
+import { apiUrl, project } from '../book';
+import { codePaths } from '../plugins/code-map';
+import { readProjectFile } from '../project-file';
 import { repositoryUrl } from '../repository';
 import { API_SIDEBAR, dataNameOf, type ReferencePage } from '../src/reference/viewer/page-format';
 import { API_INDEX } from '../src/search/index-format';
@@ -15,7 +17,7 @@ import { apiMarkdown } from './api-markdown';
 import { apiSidebar, indexApiPage } from './api-navigation';
 import { htmlFile, writeData, writeFile } from './output';
 import { writeRedirects } from './redirects';
-import { sourceFiles, sourcePages } from './source-pages';
+import { fileContext, sourceFiles, sourcePages } from './source-pages';
 
 export async function writeReference(outDir: string): Promise<void> {
   const paths = sourceFiles();
@@ -23,8 +25,12 @@ export async function writeReference(outDir: string): Promise<void> {
   const api = convertApiPages(await apiMarkdown(program));
   writeData(outDir, API_SIDEBAR, apiSidebar(api));
   writeData(outDir, API_INDEX, api.map(indexApiPage));
+  const contexts = new Map(codePaths().map((path) => [apiUrl(path), fileContext(path, readProjectFile(path), 'api')]));
   const pages = new Map<string, ReferencePage>([
-    ...api.map(({ url, title, html }) => [url, { kind: 'api', title, html }] as const),
+    ...api.map(
+      ({ url, title, html }) =>
+        [url, { kind: 'api', title, html, related: [], apache: [], ...contexts.get(url) }] as const,
+    ),
     ...(repositoryUrl === null ? sourcePages(paths, program) : []),
   ]);
   for (const [url, page] of pages) writeData(outDir, dataNameOf(url), page);

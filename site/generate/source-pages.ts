@@ -3,11 +3,11 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type ts from 'typescript';
 import { ADAPTERS } from '../../labs/runner/migration/modules';
-import { apiUrl, chapterOf, chapterUrl, labs, labUrl, project } from '../book';
-import { codePaths, counterpartRows } from '../plugins/code-map';
+import { apiUrl, chapterOf, chapterUrl, codeFolders, labs, labUrl, project } from '../book';
+import { chapterFiles, codePaths } from '../plugins/code-map';
 import { allLinkedFiles } from '../plugins/linked-files';
 import { sourceUrl } from '../repository';
-import type { SourceLink, SourcePage } from '../src/reference/viewer/page-format';
+import type { FileContext, ReferencePage, SourceLink, SourcePage } from '../src/reference/viewer/page-format';
 import { definitionLinks } from './definitions';
 
 const ENTRY_POINTS = ['chapters/index.node.ts', 'chapters/client.node.ts'];
@@ -31,15 +31,17 @@ export function sourcePages(paths: ReadonlySet<string>, program: ts.Program): Ma
     const links = source === undefined ? [] : definitionLinks(program.getTypeChecker(), source, paths);
     return { text: readFileSync(file, 'utf8').replaceAll('\r\n', '\n'), links };
   };
-  const counterparts = counterpartRows();
   return new Map(
     Array.from(paths, (path) => {
       const contents = contentsOf(path);
-      const related = relatedPages(path, contents.text);
-      const apache = counterparts.filter((row) => row.path === path).map((row) => row.apache);
-      return [sourceUrl(path), { kind: 'source', path, ...contents, related, apache }];
+      return [sourceUrl(path), { kind: 'source', path, ...contents, ...fileContext(path, contents.text, 'source') }];
     }),
   );
+}
+
+export function fileContext(path: string, text: string, kind: ReferencePage['kind']): FileContext {
+  const file = codeFolders.flatMap(chapterFiles).find((each) => each.path === path);
+  return { related: relatedPages(path, text, kind), apache: file?.counterparts.map(({ apache }) => apache) ?? [] };
 }
 
 function listFolder(folder: string, pages: ReadonlySet<string>): Pick<SourcePage, 'text' | 'links'> {
@@ -50,7 +52,7 @@ function listFolder(folder: string, pages: ReadonlySet<string>): Pick<SourcePage
   return { text: names.join('\n'), links };
 }
 
-function relatedPages(path: string, text: string): SourcePage['related'] {
+function relatedPages(path: string, text: string, kind: ReferencePage['kind']): FileContext['related'] {
   const chapter = chapterOf(path);
   const taggedLab = /@lab (\d\d)/.exec(text)?.[1];
   const lab = labs.find(({ number }) => number === (taggedLab ?? chapter?.number));
@@ -59,6 +61,6 @@ function relatedPages(path: string, text: string): SourcePage['related'] {
   return [
     ...(chapter ? [{ label: `Chapter ${chapter.number}: ${chapter.label}`, href: chapterUrl(chapter.folder) }] : []),
     ...(lab ? [{ label: `Lab ${lab.number}${labNote}`, href: labUrl(lab.folder) }] : []),
-    ...(api ? [{ label: 'API', href: api }] : []),
+    ...(api ? [kind === 'api' ? { label: 'Source', href: sourceUrl(path) } : { label: 'API', href: api }] : []),
   ];
 }

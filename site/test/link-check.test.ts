@@ -18,7 +18,7 @@ function brokenLinksIn(html: string, apiHtml: string = '', sourceHref: string = 
   ])
     writeFile(join(outDir, file), '');
   writeFile(join(outDir, 'lab/index.html'), `<h1 id=top>${html}`);
-  writeData(outDir, 'api/a', { kind: 'api', html: `<h2 id="name">${apiHtml}` });
+  writeData(outDir, 'api/a', { kind: 'api', html: `<h2 id="name">${apiHtml}`, related: [] });
   writeData(outDir, 'source/a.ts', { kind: 'source', text: 'a\nb\n', links: [[0, 0, 1, sourceHref]], related: [] });
   return brokenLinks(outDir, '/base/');
 }

@@ -1,14 +1,15 @@
 /** Tests the viewer of source pages and API pages. */
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { beforeEach, expect, test } from 'vitest';
 import { siteInputs } from '../../scripts/site/inputs.node.js';
 import { allPages, project } from '../book.js';
 import { allLinkedFiles } from '../plugins/linked-files.js';
 import { repositoryUrl } from '../repository.js';
-import { describeSite, NARROW } from './browser.js';
+import { accessibilityProblems, describeSite, NARROW } from './browser.js';
 
 const SOURCE = '/source/chapters/17-leader/proposals.ts/';
 
+const fileLinks = (page: Page): Locator => page.getByRole('navigation', { name: 'About this file' });
 const markedLine = (page: Page): Promise<string | null> => page.locator('code[data-named]').textContent();
 const isInView = (element: Element): boolean => {
   const { top, bottom } = element.getBoundingClientRect();
@@ -45,7 +46,7 @@ describeSite('a source page', (site) => {
 
   test('links to its chapter, its lab and its API page, which links back', async () => {
     await site.visit(SOURCE, {}, async (page) => {
-      const links = page.locator('main > p a');
+      const links = fileLinks(page).getByRole('link');
       expect(
         await links.evaluateAll((all) => all.map((link) => `${link.textContent} ${link.getAttribute('href')}`)),
       ).toEqual([
@@ -56,8 +57,27 @@ describeSite('a source page', (site) => {
       await links.last().click();
       await page.locator('.menu__link--active', { hasText: /^proposals$/ }).waitFor();
       await page.getByRole('link', { name: 'chapter 31' }).waitFor();
+      expect(await links.allTextContents()).toEqual([
+        expect.stringMatching(/^Chapter 17/),
+        expect.any(String),
+        'Source',
+      ]);
+      expect(await fileLinks(page).getByRole('button').allTextContents()).toContain('server.quorum.Leader#tryToCommit');
       await page.locator('#proposals + p a').click();
       expect(await markedLine(page)).toMatch(/^export class Proposals/);
+    });
+  });
+
+  test.each([1366, 375])("keeps the file's name and links in view above a linked line, at %i px", async (width) => {
+    await site.visit(`${SOURCE}#L120`, { viewport: { width, height: 768 } }, async (page) => {
+      const boxOf = (selector: string): Promise<DOMRect> =>
+        page.locator(selector).evaluate((element) => element.getBoundingClientRect().toJSON());
+      const [line, header] = [await boxOf('#L120[data-named]'), await boxOf('main header')];
+      expect(header.top).toBe((await boxOf('.navbar')).bottom);
+      expect(header.height).toBeLessThan(100);
+      expect(header.bottom).toBeLessThan(line.top);
+      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
+      expect(await accessibilityProblems(page, ['pre'])).toEqual([]);
     });
   });
 

@@ -8,12 +8,13 @@ import TOC from '@theme/TOC';
 import TOCCollapsible from '@theme/TOCCollapsible';
 import { createElement, type ElementType, type ReactNode, useMemo } from 'react';
 import { useData } from '../../use-data';
-import { API_SIDEBAR } from './page-format';
+import FileLinks from './FileLinks';
+import { API_SIDEBAR, type ApiPage } from './page-format';
 import styles from './viewer.module.css';
 
 const components = MDXComponents as unknown as Readonly<Record<string, ElementType>>;
 
-export default function ApiView({ html }: { readonly html: string }): ReactNode {
+export default function ApiView({ html, related, apache }: ApiPage): ReactNode {
   const sidebar = useData<PropSidebar>(API_SIDEBAR);
   const { content, toc } = useMemo(() => {
     const { body } = new DOMParser().parseFromString(html, 'text/html');
@@ -28,6 +29,7 @@ export default function ApiView({ html }: { readonly html: string }): ReactNode 
       <DocRootLayout>
         <div key={html} className="row">
           <article className={`col ${styles.article}`}>
+            <FileLinks related={related} apache={apache} />
             {toc.length > 0 && <TOCCollapsible toc={toc} className={styles.phoneContents} />}
             {content}
           </article>

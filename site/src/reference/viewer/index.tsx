@@ -22,7 +22,7 @@ export default function Viewer(): ReactNode {
     );
   return (
     <Layout title={page.kind === 'api' ? page.title : page.path}>
-      {page.kind === 'api' ? <ApiView html={page.html} /> : <SourceView key={name} {...page} />}
+      {page.kind === 'api' ? <ApiView {...page} /> : <SourceView key={name} {...page} />}
     </Layout>
   );
 }

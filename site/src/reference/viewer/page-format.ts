@@ -2,7 +2,15 @@
 
 export type ReferencePage = SourcePage | ApiPage;
 
-export interface SourcePage {
+/** Where a file belongs. Both lists are empty for an API page that is not about one file. */
+export interface FileContext {
+  /** The file's chapter, its lab, and its API page or its source. */
+  readonly related: readonly { readonly label: string; readonly href: string }[];
+  /** The names in the file's `@apache` tags. */
+  readonly apache: readonly string[];
+}
+
+export interface SourcePage extends FileContext {
   readonly kind: 'source';
   /** Relative to the project root. */
   readonly path: string;
@@ -10,16 +18,12 @@ export interface SourcePage {
   readonly text: string;
   /** In the order of the text. */
   readonly links: readonly SourceLink[];
-  /** The file's chapter, lab and API page. */
-  readonly related: readonly { readonly label: string; readonly href: string }[];
-  /** The names in the file's `@apache` tags. */
-  readonly apache: readonly string[];
 }
 
 /** The line and the column count from zero. A tuple, because a file has hundreds. */
 export type SourceLink = readonly [line: number, column: number, length: number, href: string];
 
-export interface ApiPage {
+export interface ApiPage extends FileContext {
   readonly kind: 'api';
   readonly title: string;
   /** Its links have no base path. */
