@@ -127,19 +127,22 @@ export default {
       name: 'imports-resolve',
       severity: 'error',
       comment: 'No such file or package. Import chapters as #NN-name/file.js; run npm install for a missing package.',
-      from: {},
+      // The site's packages may not be installed, and its own type check finds a wrong import.
+      from: { pathNot: '^site/' },
       to: { couldNotResolve: true },
     },
   ],
   options: {
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },
+    webpackConfig: { fileName: 'scripts/site/aliases.cjs' },
     doNotFollow: { path: 'node_modules' },
-    exclude: { path: '^(dist|coverage)/' },
+    // Of a lab's folder, only the manifest and the checks: a learner's unfinished file must not fail the tests.
+    exclude: { path: ['^(dist|coverage)/', '^labs/\\.', '^labs/\\d\\d-[^/]+/(?!lab\\.ts|grade)'] },
     enhancedResolveOptions: {
       exportsFields: ['exports'],
       conditionNames: ['types', 'import', 'node', 'default'],
-      extensions: ['.ts', '.js', '.json'],
+      extensions: ['.ts', '.tsx', '.js', '.json'],
     },
   },
 };

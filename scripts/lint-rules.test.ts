@@ -97,10 +97,16 @@ test('dependency-cruiser enforces the import layers', { timeout: HANG_TIMEOUT_MS
   }
   add('02-x/circle.ts', "import type { B } from '#03-x/circle.js';\nexport type A = B;\n");
   add('03-x/circle.ts', "import type { A } from '#02-x/circle.js';\nexport type B = A | 0;\n");
+  add('site/src/a.tsx', "import '@site/src/b';\nimport 'not-installed';\n");
+  add('site/src/b.ts', "import './a';\n");
+  add('labs/01-x/grade-a.ts', "import './grade-b.js';\n");
+  add('labs/01-x/grade-b.ts', "import './grade-a.js';\n");
+  add('labs/01-x/learners-file.ts', "import './nowhere.js';\n");
   add('02-x/lost.ts', "import '#02-x/nowhere.js';\n");
   add('02-x/outside.ts', "import '../../scripts/build.node.js';\n");
   add('simulator/outside.node.ts', "import '../scripts/long-tests.js';\n");
-  for (const [path, text] of sources) write(/^(simulator|tests)\//.test(path) ? path : `chapters/${path}`, text);
+  for (const [path, text] of sources)
+    write(/^(labs|simulator|site|tests)\//.test(path) ? path : `chapters/${path}`, text);
 
   const { stdout } = await run(
     'depcruise',
@@ -110,6 +116,8 @@ test('dependency-cruiser enforces the import layers', { timeout: HANG_TIMEOUT_MS
     'json',
     'chapters',
     'simulator',
+    'labs',
+    'site/src',
   );
   const { summary } = JSON.parse(stdout) as { summary: { violations: Violation[] } };
   const short = (path: string) => path.replace('chapters/', '');
@@ -121,6 +129,8 @@ test('dependency-cruiser enforces the import layers', { timeout: HANG_TIMEOUT_MS
       'chapters-stand-alone: 02-x/outside.ts -> scripts/build.node.ts',
       'simulator-needs-chapters-only: simulator/outside.node.ts -> scripts/long-tests.ts',
       'imports-resolve: 02-x/lost.ts -> #02-x/nowhere.js',
+      'no-cycles: site/src/a.tsx -> site/src/b.ts',
+      'no-cycles: labs/01-x/grade-a.ts -> labs/01-x/grade-b.ts',
       'no-cycles: 02-x/circle.ts -> 03-x/circle.ts',
       'node-files-from-roots-only: 02-x/outside.ts -> scripts/build.node.ts',
     ].sort(),

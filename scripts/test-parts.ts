@@ -43,7 +43,8 @@ export const testParts: readonly TestPart[] = [
       'bench',
       'scripts',
       'traces',
-      'labs/runner',
+      'labs',
+      'site/src',
     ],
   },
   {

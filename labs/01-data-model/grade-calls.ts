@@ -7,11 +7,11 @@ import { CONTAINER_OWNER, ttlOwner } from '#01-data-model/znode/ephemeral-owner.
 import { parentPath } from '#01-data-model/znode/node-path.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes.js';
-import { hex, NO_SESSION, type SessionId, sessionId } from '#06-network-protocol/ids.js';
+import { hex, NO_SESSION, sessionId } from '#06-network-protocol/ids.js';
 import { CREATOR_ALL_ACL, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
-import { countSituations } from './grade-situations.js';
+import { countSituations, type Step } from './grade-situations.js';
 import { ALICE, TreeUnderTest } from './grade-trees.js';
 
 type TreeModule = typeof import('#01-data-model/data-tree.js');
@@ -39,23 +39,6 @@ const MAX_INT = 2 ** 31 - 1;
 /** 2^30 overflows a signed 32-bit int when `stat` doubles it. A negative count has wrapped around. */
 const COUNTS = [0, 1, 2, 3, 4, 2 ** 30, MAX_INT, -MAX_INT];
 const MAX_ZXID = 12;
-
-export interface Step {
-  readonly call: keyof typeof GAPS;
-  readonly path: string;
-  readonly owner: SessionId;
-  readonly data: string | null;
-  readonly acl: ACL[] | null;
-  /** The zxid of the transaction. */
-  readonly at: number;
-  /** A version, or the `cversion` of a node in a snapshot. */
-  readonly count: number;
-  readonly parentCVersion: number;
-  /** The session that is closed. */
-  readonly session: SessionId;
-  /** The paths listed in a closeSession transaction. */
-  readonly paths: readonly string[] | null;
-}
 
 interface Config {
   readonly extendedTypes: boolean;

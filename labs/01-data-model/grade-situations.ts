@@ -2,8 +2,26 @@
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { looksLikeTtl } from '#01-data-model/znode/ephemeral-owner.js';
 import { parentPath } from '#01-data-model/znode/node-path.js';
+import type { ACL } from '#05-jute/records/data.js';
+import type { SessionId } from '#06-network-protocol/ids.js';
 import { reach } from '../runner/checks/situations.js';
-import type { Step } from './grade-calls.js';
+
+export interface Step {
+  readonly call: 'restoreNode' | 'createNode' | 'setData' | 'setAcl' | 'deleteNode' | 'killSession';
+  readonly path: string;
+  readonly owner: SessionId;
+  readonly data: string | null;
+  readonly acl: ACL[] | null;
+  /** The zxid of the transaction. */
+  readonly at: number;
+  /** A version, or the `cversion` of a node in a snapshot. */
+  readonly count: number;
+  readonly parentCVersion: number;
+  /** The session that is closed. */
+  readonly session: SessionId;
+  /** The paths listed in a closeSession transaction. */
+  readonly paths: readonly string[] | null;
+}
 
 export const TREE_SITUATIONS = {
   negativeSession: 'an ephemeral node whose session id is negative',

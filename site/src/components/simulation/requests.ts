@@ -18,7 +18,17 @@ import { tellProtocol } from '@simulator/player/story/protocol/narrator.js';
 import { standaloneNarrator } from '@simulator/player/story/standalone/narrator.js';
 import type { Story } from '@simulator/player/story/story.js';
 import { tellStory } from '@simulator/player/story/tell-story.js';
-import type { WorkerRequest, WorkerResponse } from './protocol';
+
+export type WorkerRequest = { readonly id: number; readonly world: ScenarioKind; readonly scenario: string } & (
+  | { readonly kind: 'run'; readonly options: RunOptions<unknown> }
+  /** Asks only for the outcome, which is much cheaper to transfer. */
+  | { readonly kind: 'outcome'; readonly seed: number; readonly choices: Readonly<Record<string, string>> }
+);
+
+export type WorkerResponse =
+  | { readonly id: number; readonly kind: 'run'; readonly run: RunView<ScenarioKind> }
+  | { readonly id: number; readonly kind: 'outcome'; readonly outcome: string | null }
+  | { readonly id: number; readonly kind: 'failure'; readonly message: string };
 
 let queue: Promise<unknown> = Promise.resolve();
 

@@ -1,8 +1,7 @@
 /** The page's client for a simulation worker, which starts on first use. */
 import type { RunOptions } from '@simulator/player/stepped-run.js';
 import { createContext } from 'react';
-import type { WorkerRequest, WorkerResponse } from './protocol';
-import type { RunView, ScenarioKind } from './requests';
+import type { RunView, ScenarioKind, WorkerRequest, WorkerResponse } from './requests';
 
 /** Far longer than a run needs. A student's code can loop forever. */
 const RESPONSE_TIMEOUT_MS = 60_000;

@@ -3,7 +3,7 @@
  * requests for simulated runs. The page terminates it to stop code that hangs.
  */
 import type { CheckSelection, RunEvent } from '../../../../labs/runner/sandbox/protocol';
-import type { WorkerRequest } from '../../components/simulation/protocol';
+import type { WorkerRequest } from '../../components/simulation/requests';
 import { LabRuntime, type Submission } from './lab-runtime';
 
 export type LabRequest =
