@@ -32,7 +32,8 @@ function extractFunction({ path, symbol, apache }: Handler, apacheUrls: Readonly
   if (apacheUrl === undefined)
     throw new Error(`${APACHE_LINKS_FILE} has no link for ${apache}; run npm run apache-links with --write`);
   return {
-    snippet: snippetAttributes(path, readProjectFile(path), symbol),
+    // No prose explains this listing.
+    snippet: snippetAttributes(path, readProjectFile(path), symbol, { hasComment: true }),
     chapter: { href: chapterUrl(chapter.folder), label: `Chapter ${Number(chapter.number)}: ${chapter.label}` },
     apacheUrl,
   };

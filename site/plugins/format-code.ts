@@ -71,3 +71,21 @@ export function joinComments(code: string): string {
 
 const COMMENT_LINE = /^(\s*(?:\*|\/\/)) (.*\S)$/;
 const LIST_ITEM = /^(@|- |--|\d+\. |\|)/;
+
+/**
+ * Removes a listing's leading doc comments, and from all others the tags that only the build reads.
+ * @param code with its comments joined, so that each tag is one line
+ */
+export function trimComments(code: string, keepsLeading: (comment: string) => boolean): string {
+  return code.replace(/^( *)\/\*\*(.*?)\*\/\n/gms, (comment: string, indent: string, body: string) => {
+    if (indent === '' && !keepsLeading(comment)) return '';
+    const text = body
+      .replace(/^ *\* ?/gm, '')
+      .replace(/\s*@(lab|apache) .*/g, '')
+      .trim();
+    if (text === '') return '';
+    if (!text.includes('\n')) return `${indent}/** ${text} */\n`;
+    const lines = text.split('\n').map((line) => `${indent} * ${line}`.trimEnd());
+    return `${indent}/**\n${lines.join('\n')}\n${indent} */\n`;
+  });
+}

@@ -9,6 +9,8 @@
  *
  * The path is relative to the chapter's directory. A missing file or symbol fails the build. So does a non-empty block,
  * because a copy could go stale.
+ *
+ * The prose explains a listing, so the declaration's doc comment is left out, unless the fence has the word `comment`.
  */
 import type { Code, Root, RootContent } from 'mdast';
 import { visit } from 'unist-util-visit';
@@ -19,7 +21,7 @@ import { readProjectFile } from '../project-file';
 import { sourceUrl } from '../repository';
 import { atLocation, readCitedFile } from './citation';
 import { element } from './element';
-import { formatForBook } from './format-code';
+import { formatForBook, trimComments } from './format-code';
 import { extractSymbol, parseSource, type SymbolSource } from './source-symbols';
 
 export default function remarkSnippets() {
@@ -41,7 +43,8 @@ function listing(node: Code, file: string, page: VFile): RootContent {
   const symbol = metaValue(node, 'symbol');
   if (symbol === undefined)
     return { ...node, meta: `title="${path.replace(/^chapters\//, '')}"`, value: text.trimEnd() };
-  return element('code-snippet', snippetAttributes(path, text, symbol));
+  const hasComment = /\scomment(\s|$)/.test(` ${node.meta}`);
+  return element('code-snippet', snippetAttributes(path, text, symbol, { hasComment }));
 }
 
 /** The properties of the `Snippet` component. */
@@ -50,15 +53,24 @@ export type SnippetAttributes = Readonly<
 >;
 
 /** @param text the contents of the file at `path` */
-export function snippetAttributes(path: string, text: string, symbol: string): SnippetAttributes {
+export function snippetAttributes(
+  path: string,
+  text: string,
+  symbol: string,
+  { hasComment }: { readonly hasComment: boolean },
+): SnippetAttributes {
   const original = extractSymbol(parseSource(path, text), symbol);
   const formatted = (source: string): SymbolSource => extractSymbol(parseSource(path, formatForBook(source)), symbol);
   const lab = labs.find(({ number }) => original.gaps[0]?.startsWith(number));
   // The reference's comment states the answer, so the hidden version has the contract instead.
   const starter = (): string => withContracts(path, text, readProjectFile(`labs/${lab?.folder}/contracts.md`));
+  const isContract = (comment: string): boolean => comment.includes('@lab ');
   return {
-    'data-code': formatted(text).answer,
-    'data-starter': original.gaps.length === 0 ? '' : formatted(starter()).code,
+    'data-code': trimComments(formatted(text).answer, () => hasComment),
+    'data-starter':
+      original.gaps.length === 0
+        ? ''
+        : trimComments(formatted(starter()).code, (comment) => hasComment || isContract(comment)),
     'data-symbol': symbol,
     'data-path': path,
     'data-href': sourceUrl(path, original.fromLine, original.toLine),

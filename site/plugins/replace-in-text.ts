@@ -11,7 +11,7 @@ export function replaceInText(
   tree: Root,
   pattern: RegExp,
   skippedTypes: ReadonlySet<string>,
-  replacer: (match: RegExpExecArray, text: Text) => PhrasingContent | null,
+  replacer: (match: RegExpExecArray, text: Text) => PhrasingContent | PhrasingContent[] | null,
 ): void {
   visit(tree, (node, index, parent) => {
     if (skippedTypes.has(node.type)) return SKIP;
@@ -22,7 +22,7 @@ export function replaceInText(
       const piece = replacer(match, node);
       if (piece === null) continue;
       if (match.index > offset) pieces.push({ type: 'text', value: node.value.slice(offset, match.index) });
-      pieces.push(piece);
+      pieces.push(...[piece].flat());
       offset = match.index + match[0].length;
     }
     if (pieces.length === 0) return undefined;

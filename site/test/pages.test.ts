@@ -234,7 +234,7 @@ describeSite('navigation', (site) => {
 
   test('a fact reference shows a tooltip on keyboard focus and links to its row', async () => {
     await site.visit('/chapters/06-network-protocol', {}, async (page) => {
-      const ref = page.locator('main a', { hasText: /^FR-02$/ }).first();
+      const ref = page.getByRole('link', { name: 'Source (FR-02)' }).first();
       await ref.focus();
       const hint = page.getByRole('tooltip');
       await hint.waitFor();
@@ -278,7 +278,9 @@ describeSite('navigation', (site) => {
       const firstLine = await snippet.locator('.token-line').first().textContent();
       await snippet.locator('figcaption a').click();
       await page.waitForURL(/\/source\/chapters\/06-network-protocol\/.*\.ts\/#L\d+$/);
-      expect(await page.locator('code[data-named]').textContent()).toContain(firstLine?.trim());
+      // The link leads to the doc comment that the listing leaves out.
+      const declaration = page.locator('code[data-named] ~ code', { hasNotText: /^ *\*/ }).first();
+      expect(await declaration.textContent()).toContain(firstLine?.trim());
     });
   });
 

@@ -1,7 +1,7 @@
 /** Tests of the remark plugins: their output, and the mistakes that fail the build. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Node, Root, Text } from 'mdast';
+import type { Node, Nodes, Root, Text } from 'mdast';
 import remarkGfm from 'remark-gfm';
 import remarkMdx from 'remark-mdx';
 import remarkParse from 'remark-parse';
@@ -9,7 +9,7 @@ import { type Plugin, unified } from 'unified';
 import { visit } from 'unist-util-visit';
 import { VFile } from 'vfile';
 import { expect, test } from 'vitest';
-import { joinComments } from '../plugins/format-code.js';
+import { joinComments, trimComments } from '../plugins/format-code.js';
 import remarkChapters from '../plugins/remark-chapters.js';
 import remarkFacts from '../plugins/remark-facts.js';
 import remarkGlossary from '../plugins/remark-glossary.js';
@@ -54,16 +54,31 @@ function linkUrls(...page: Parameters<typeof transformed>): string[] {
 const fence = (meta: string, body = '') => `\`\`\`ts ${meta}\n${body}\`\`\`\n`;
 
 test("a listing with its answer hidden has the lab's contract, because the reference's comment states the answer", () => {
-  const [snippet] = elements(remarkSnippets, fence('file=../29-zab/new-epoch.ts symbol=NewEpoch.getEpochToPropose'));
+  const [snippet] = elements(
+    remarkSnippets,
+    fence('file=../29-zab/new-epoch.ts symbol=NewEpoch.getEpochToPropose comment'),
+  );
   expect(snippet?.properties['data-code']).toMatch(/plus\W+one/);
   expect(snippet?.properties['data-starter']).toContain('Records that a server has connected.');
   expect(snippet?.properties['data-starter']).not.toMatch(/plus\W+one/);
 });
 
+test('a listing opens with code, but a hidden answer keeps its contract', () => {
+  const [snippet] = elements(remarkSnippets, fence('file=../29-zab/new-epoch.ts symbol=NewEpoch.getEpochToPropose'));
+  expect(snippet?.properties['data-code']).toMatch(/^(async )?getEpochToPropose\(/);
+  expect(snippet?.properties['data-starter']).toContain('Records that a server has connected.');
+  expect(snippet?.properties['data-starter']).not.toContain('@lab');
+});
+
+test("the members of a listed class keep their comments, without the build's tags", () => {
+  const code = '/** A. */\nclass A {\n  /** @apache B */\n  b;\n  /**\n   * C.\n   *\n   * @lab 1.1\n   */\n  c;\n}';
+  expect(trimComments(code, () => false)).toBe('class A {\n  b;\n  /** C. */\n  c;\n}');
+});
+
 test('an empty code block is filled from the source', () => {
   const [snippet] = elements(remarkSnippets, fence('file=framing.ts symbol=FrameParser.next'));
   expect(snippet?.name).toBe('code-snippet');
-  expect(snippet?.properties['data-code']).toMatch(/\nnext\(\): boolean \{/);
+  expect(snippet?.properties['data-code']).toMatch(/^next\(\): boolean \{/);
   expect(snippet?.properties['data-path']).toBe('chapters/06-network-protocol/framing.ts');
   expect(snippet?.properties['data-href']).toMatch(/framing\.ts#L\d+/);
 });
@@ -146,7 +161,26 @@ test('a fact ID links to its row, and an unknown ID fails the build', () => {
     properties: { 'data-href': '/chapters/06-network-protocol/facts#FR-01' },
   });
   expect(ref?.properties['data-text']).toMatch(/TCP stream of frames/);
+  expect(() => elements(remarkFacts, 'Frames (FR-01 to FR-99).')).toThrow('line 1: unknown fact FR-99');
   expect(() => elements(remarkFacts, 'See FR-99.')).toThrow('index.mdx, line 1: unknown fact FR-99');
+});
+
+test.each([
+  ['Frames\n(FR-01).', 'Frames[FR-01].'],
+  ['Frames (FR-01,\nFR-02).', 'Frames[FR-01][FR-02].'],
+  ['Frames (FR-01 to\nFR-03).', 'Frames[FR-01 to FR-03].'],
+  ['A bug (ZOOKEEPER-4643, LS-3).', 'A bug (ZOOKEEPER-4643[LS-3]).'],
+  ['FR-01 says so (see FR-02, FR-03).', null],
+  ['Frames (FR-01 to FR-03 have more).', null],
+  ['Text (UTF-8).', null],
+])('only a citation becomes source marks, and not among the facts: %j', (text, expected) => {
+  const read = (node: Nodes): string => {
+    const mark = node.data?.hProperties?.['data-mark'];
+    if (mark) return `[${mark}]`;
+    return 'children' in node ? node.children.map(read).join('') : (node as Text).value;
+  };
+  expect(read(transformed(remarkFacts, text))).toBe(expected ?? text);
+  expect(read(transformed(remarkFacts, text, 'chapters/29-zab/facts.md'))).toBe(text);
 });
 
 test('chapter references become links, except to the current chapter', () => {

@@ -6,6 +6,8 @@ interface Props {
   readonly href: string;
   readonly text: string;
   readonly className?: string;
+  /** The link's accessible name, if its content is only a symbol. */
+  readonly label?: string;
   readonly children: ReactNode;
 }
 
@@ -13,7 +15,7 @@ const WIDTH_PX = 340;
 const EDGE_PX = 12;
 
 /** A link that shows a tooltip on hover or keyboard focus. Escape closes the tooltip. */
-export default function Hint({ href, text, className, children }: Props): ReactNode {
+export default function Hint({ href, text, className, label, children }: Props): ReactNode {
   const [position, setPosition] = useState<{
     readonly left: number;
     readonly top: number;
@@ -44,7 +46,7 @@ export default function Hint({ href, text, className, children }: Props): ReactN
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: the nested link is the interactive element
     <span ref={anchor} onMouseEnter={open} onMouseLeave={close} onFocus={open} onBlur={close}>
-      <Link to={href} className={className} aria-describedby={position === null ? undefined : id}>
+      <Link to={href} className={className} aria-label={label} aria-describedby={position === null ? undefined : id}>
         {children}
       </Link>
       {position !== null && (

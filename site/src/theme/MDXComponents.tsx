@@ -22,9 +22,14 @@ interface HintData {
   readonly children: ReactNode;
 }
 
-const FactRef = ({ 'data-href': href, 'data-text': text, children }: HintData): ReactNode => (
-  <Hint href={href} text={text} className={hintStyles.fact}>
-    {children}
+interface FactData extends HintData {
+  /** The ID or the range that a source mark stands for. */
+  readonly 'data-mark'?: string;
+}
+
+const FactRef = ({ 'data-href': href, 'data-text': text, 'data-mark': mark, children }: FactData): ReactNode => (
+  <Hint href={href} text={text} className={mark ? hintStyles.mark : hintStyles.fact} label={mark && `Source (${mark})`}>
+    <span>{children}</span>
   </Hint>
 );
 
