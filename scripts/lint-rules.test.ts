@@ -104,6 +104,8 @@ test('dependency-cruiser enforces the import layers', { timeout: HANG_TIMEOUT_MS
   add('labs/01-x/learners-file.ts', "import './nowhere.js';\n");
   add('02-x/lost.ts', "import '#02-x/nowhere.js';\n");
   add('02-x/outside.ts', "import '../../scripts/build.node.js';\n");
+  // That script imports it.
+  add('runtime/node/file-tree.node.ts', '');
   add('simulator/outside.node.ts', "import '../scripts/long-tests.js';\n");
   for (const [path, text] of sources)
     write(/^(labs|simulator|site|tests)\//.test(path) ? path : `chapters/${path}`, text);
