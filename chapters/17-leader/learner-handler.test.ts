@@ -165,7 +165,12 @@ describe('a connecting learner', () => {
       encodeLearnerInfo(3n, 0n).subarray(0, 8),
       'uses protocol version 0x0,',
     ],
-    ['a newer configuration', PacketType.followerInfo, encodeLearnerInfo(3n, 7n), 'a newer configuration: version 7'],
+    [
+      'a newer configuration',
+      PacketType.followerInfo,
+      encodeLearnerInfo(3n, 7n),
+      'a newer configuration: 0x7, not 0x0',
+    ],
   ])('with %s is rejected', async (_description, type, data, reason) => {
     const learner = await ScriptedLearner.connect();
     learner.send(type, zxid(0n), data);

@@ -276,10 +276,10 @@ describe('when zoo.cfg cannot be replaced', () => {
     expect(server.disk.list('/data')).toEqual(['myid']);
   });
 
-  test('a removed server says how to add it again', async () => {
+  test('a removed server can start, but its listed self has no vote', async () => {
     const server = await reconfigured();
     await server.commit(configuration('6', 2, 3));
-    expect(() => server.read()).toThrow(/membership.json has no server.1.* and delete that file$/);
+    expect([...server.read().quorum.allMembers.keys()]).toEqual([2n, 3n]);
   });
 
   test('a truncated or malformed membership file is reported with a remedy', async () => {

@@ -10,6 +10,7 @@ import type { NarratedStep, Scenario, ScenarioContext } from '#simulator/player/
 import { type ScriptedFrame, ScriptedRun } from '#simulator/player/scripted-run.js';
 import { type Action, applyAction } from '#simulator/player/server-actions.js';
 import { createChooser, type RunOptions } from '#simulator/player/stepped-run.js';
+import { storyDisk } from '#simulator/player/story-disk.js';
 import { type LoggedTransaction, readDiskHistory } from '#simulator/player/views/disk-history.js';
 import { type ServerView, ServerViewer } from '#simulator/player/views/server-view.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
@@ -66,6 +67,7 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       network: { ...IDEAL_NETWORK, ...scenario.network },
       config: scenario.config?.(choice) ?? {},
     });
+    zoo.wrapDisk = (disk) => storyDisk(disk, () => zoo.server);
     const { tailMs = DEFAULT_TAIL_MS } = scenario;
     super(zoo.simulation, scenario, options, { maxFrames: MAX_FRAMES, tailMs, idleTimeoutMs: IDLE_TIMEOUT_MS });
     this.scenario = scenario;

@@ -14,6 +14,7 @@
  * `zoo.machine.disk.faults`, `zoo.simulation.network`, `zoo.machine.freeze(ms)`, `zoo.simulation.machine('alice')`.
  */
 
+import type { Disk } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
@@ -54,6 +55,8 @@ export class SimulatedServer {
   readonly config: ServerConfig;
   readonly connectString: string;
   readonly transcript: Transcript;
+  /** Gives each server that starts its view of the machine's disk. */
+  wrapDisk: (disk: Disk) => Disk = (disk) => disk;
   private process: ServerProcess | null = null;
   private stopReason: Error | null = null;
 
@@ -88,7 +91,8 @@ export class SimulatedServer {
   start(): Promise<void> {
     if (this.process) throw new Error('the server is already running: call crash(), kill() or stop() first');
     return new Promise((resolve, reject) => {
-      const server = new StandaloneServer(this.machine.world, this.config, { words: createFourLetterWords() });
+      const world = { ...this.machine.world, disk: this.wrapDisk(this.machine.world.disk) };
+      const server = new StandaloneServer(world, this.config, { words: createFourLetterWords() });
       const process: ServerProcess = { server, isServing: false, rejectStart: reject };
       this.process = process;
       this.stopReason = null;

@@ -50,9 +50,8 @@ const WINDOWS: Partial<Record<HandlerSymbol, Window>> = {
   'FastLeaderElection.lookForLeader': [10, 10],
   // The refusal has to travel back to the client.
   'ClientCnxn.onConnectionLost': [0, 2],
-  // A commit also waits for the preallocation that runs beside its fsync.
-  'SyncRequestProcessor.forwardBatch': [0, 2],
-  'TxnLog.writePending': BEFORE_EVENT,
+  'SyncRequestProcessor.forwardBatch': [0, 0],
+  'TxnLog.writePending': [0, 0],
   'PrimaryChain.expire': BEFORE_EVENT,
   'TxnLog.commit': BEFORE_SLOW_DISK,
   'getData.writeReply': AFTER_WRITES,
@@ -173,10 +172,6 @@ const remainingOperations: Scenario = {
     await w2.delete('/a');
     await wait(3000);
     await w1.close();
-    // This read is still waiting for the write when the server stops.
-    zoo.machine.stallDisk(200);
-    void Promise.allSettled([w2.create('/b'), w2.exists('/b')]);
-    await wait(100);
     // w2 tries to reconnect while no server is listening.
     await zoo.stop();
     await wait(2000);

@@ -83,17 +83,20 @@ export const crashLosesUnsyncedWrite: ServerStory = {
   },
 };
 
-/** Without an fsync, the server does both at the same instant, which is then one step. */
+/** The server usually does both at the same instant, which is then one step. */
 function logAndReply(run: ScenarioRun, create: Call | undefined): Moment[] {
-  const logging = appended(run, 'batch=100', {
-    what: 'The server appends the write to its log, but it is not on disk yet.',
-    why: "Until an fsync forces it to disk, data that is written to a file may be only in the operating system's memory.",
-  });
-  const why =
-    run.choice('forceSync') === 'yes'
-      ? 'The server has waited for an fsync, which returns only when the data is on the disk itself, where it survives a power loss.'
-      : 'From now on, w1 relies on the write.';
-  const reply = replyTo(run, create, { OK: { what: 'w1 is told OK.', why } });
+  const logging = appended(run, 'batch=100', (isDurable) =>
+    isDurable
+      ? {
+          what: 'The server appends the write to its log, and calls fsync.',
+          why: 'An fsync returns only when the data is on the disk itself, where it survives a power loss.',
+        }
+      : {
+          what: 'The server appends the write to its log, but it is not on disk yet.',
+          why: "Until an fsync forces it to disk, data that is written to a file may be only in the operating system's memory.",
+        },
+  );
+  const reply = replyTo(run, create, { OK: { what: 'w1 is told OK.', why: 'From now on, w1 relies on the write.' } });
   const isAtOnce = logging[0] !== undefined && logging[0].frame === reply[0]?.frame;
   return isAtOnce ? because(condense([...logging, ...reply]), logging[0]?.why ?? '') : [...logging, ...reply];
 }

@@ -17,8 +17,6 @@ export const watchAndReadAgain: ServerStory = {
   choices: { watch: ['one-shot', 'persistent'] },
   network: { ...DEFAULT_NETWORK, splitProbability: 0, singleByteProbability: 0 },
   async run({ zoo, choice, connect, wait, narrate }) {
-    // The race between the writer and the reader is the subject, so the disk takes no time.
-    Object.assign(zoo.machine.disk.faults, { writeMs: [0, 0], syncMs: [0, 0] });
     await zoo.start();
     const [w1, w2] = await Promise.all([connect('w1'), connect('w2')]);
     await w1.create('/payout');

@@ -20,6 +20,7 @@ export const powerLossDuringWrite: ServerStory = {
     const w1 = await connect('w1');
     await w1.create('/payout');
     await w1.create('/payout/config', 'batch=100');
+    // After a recent read an fsync takes time (`storyDisk`), so the crash can be scheduled during the fsync.
     await w1.getData('/payout/config');
     const crashed = crashDuringNextSync(zoo);
     const writeResult = w1.setData('/payout/config', 'batch=200').then(
@@ -52,10 +53,10 @@ export const powerLossDuringWrite: ServerStory = {
           what: 'w1 asks the server to write batch=200.',
           why: 'The server must log a write before it changes the znode or replies. This is a write-ahead log.',
         }),
-        ...appended(run, 'batch=200', {
-          what: 'The server appends the write to its log, and starts an fsync.',
+        ...appended(run, 'batch=200', (isDurable) => ({
+          what: `The server appends the write to its log, and ${isDurable ? 'fsyncs it' : 'starts an fsync'}.`,
           why: 'While an fsync is under way, the disk may have all of the record, a part of it, or nothing.',
-        }),
+        })),
         ...faults(run),
         ...replyTo(run, write),
         ...answerTo(run, callsTo(run, 'getData', CONFIG)[1], {

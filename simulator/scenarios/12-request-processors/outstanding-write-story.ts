@@ -40,10 +40,10 @@ export const story: StoryPlan<ScenarioRun> = {
       ...requestOf(run, creates[0], {
         why: 'A write passes through three stages: the server validates it, logs it, and applies it to the tree: the data that reads see.',
       }),
-      ...appended(run, 'create leader', {
-        what: 'The server appends the create to its log, and starts an fsync.',
+      ...appended(run, 'create leader', (isDurable) => ({
+        what: `The server appends the create to its log, and ${isDurable ? 'fsyncs it' : 'starts an fsync'}.`,
         why: 'Until the fsync completes, the write is outstanding: accepted, but not yet in the tree.',
-      }),
+      })),
       ...requestOf(run, creates[1], {
         why: 'The server checks a write against the outstanding ones too, so two creates of one path cannot both pass. It holds back the refusal until the first create is on disk.',
       }),

@@ -27,6 +27,8 @@ export const outstandingWrite: ServerStory = {
         (error: unknown) => (error instanceof KeeperException ? errorCodeName(error.code) : String(error)),
       );
     const first = create(w1, 'w1');
+    // After a pipelined request an fsync takes time (`storyDisk`), in which the other clients' requests arrive.
+    w1.sync('/payout').catch(() => {});
     await wait(SECOND_CREATE_DELAY_MS);
     const second = create(w2, 'w2');
     const seen = await w3.exists('/payout/leader');

@@ -21,8 +21,6 @@ import {
 const LARGE_NODE = { path: LARGE_PATH, data: 'x'.repeat(300_000) };
 /** The time to write a slice, long enough for a transaction to run in between. */
 const SLICE_MS = 20;
-/** The log has a disk of its own, which stays fast. */
-const LOG_DISK = '/datalog';
 
 export const fuzzySnapshot: ServerStory = {
   title: 'A fuzzy snapshot',
@@ -31,10 +29,9 @@ export const fuzzySnapshot: ServerStory = {
   clients: ['w1', 'w2'],
   choices: { 'transaction log': ['intact', 'deleted'] },
   // The first snapshot starts at the seventh write or later, after the nodes have been created.
-  config: () => ({ snapCount: 14, dataLogDir: LOG_DISK }),
+  config: () => ({ snapCount: 14 }),
   shows: { disk: true },
   async run({ zoo, choice, connect, wait, narrate }) {
-    zoo.machine.disk.mount(LOG_DISK);
     await zoo.start();
     const w1 = await connect('w1');
     await w1.create('/payout');

@@ -133,7 +133,7 @@ function formatCounts(values: readonly string[]): string {
 }
 
 test('recovery truncates a torn write at the end of the log', async () => {
-  const { zoo } = await ScenarioRun.of(powerLossDuringWrite, { seed: 22 });
+  const { zoo } = await ScenarioRun.of(powerLossDuringWrite, { seed: 7 });
   const [, message = 'no message'] = /the restarted server logs `(.*?)`/.exec(TEXT.prose) ?? [];
   expect(logMessageWith(zoo, 'torn write')).toContain(message);
 });

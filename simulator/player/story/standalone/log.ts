@@ -26,9 +26,10 @@ export const withLogRow = (label: string): Picture => ({
 });
 
 /** The moment at which the server appends the transaction to its log. */
-export function appended(run: ScenarioRun, label: string, caption: Caption): Moment[] {
+export function appended(run: ScenarioRun, label: string, caption: (isDurable: boolean) => Caption): Moment[] {
   const frame = firstFrame(run, (_, index) => loggedAt(run, label, index) !== undefined);
   if (frame === null) return [];
   const entryIndex = entriesOf(run, 'disk').find((write) => write.frame === frame)?.entryIndex ?? -1;
-  return [{ kind: 'append', frame, entryIndex, focus: [SERVER], ...caption }];
+  const isDurable = loggedAt(run, label, frame)?.isDurable ?? false;
+  return [{ kind: 'append', frame, entryIndex, focus: [SERVER], ...caption(isDurable) }];
 }

@@ -1,5 +1,6 @@
 /** Checks the stories of a standalone server against their runs. Together, they make every claim of the narrator. */
 import { expect, test } from 'vitest';
+import type { ScenarioRun } from '#simulator/player/scenario-run.js';
 import type { Action } from '#simulator/player/server-actions.js';
 import { scenarios } from '#simulator/player/server-scenarios.js';
 import { actionFrameOf } from '#simulator/player/story/action-frame.js';
@@ -8,6 +9,10 @@ import type { StoryStep } from '#simulator/player/story/story.js';
 import { freePlay } from '#simulator/scenarios/07-standalone-startup/free-play.js';
 import { claim, each, STANDALONE_CLAIMS, standaloneSubject } from '#tests/harness/standalone-stories.js';
 import { StoryChecker } from '#tests/harness/story-checks.js';
+
+const fsyncCount = (run: ScenarioRun, frame: number): number =>
+  run.entries.slice(0, run.frameAt(frame).entryCount).filter(({ text }) => /^fsync of log.* completes/.test(text))
+    .length;
 
 const checker = new StoryChecker([
   ...STANDALONE_CLAIMS,
@@ -79,9 +84,10 @@ const checker = new StoryChecker([
     );
     return Math.abs((expiry?.atMs ?? 0) - (notice?.atMs ?? 0) - Number(seconds) * 1000) < 100;
   }),
-  claim(
-    /to its log, (but it is not on disk yet|and starts an fsync)/,
-    (_, { run, step }) => run.entries[run.frameAt(step.frame).entryCount - 1]?.text.startsWith('fsync') === false,
+  claim(/to its log, (but it is not on disk yet|and starts an fsync|and calls fsync)/, ([state], { run, step }) =>
+    state === 'and calls fsync'
+      ? fsyncCount(run, step.frame) > fsyncCount(run, step.frame - 1)
+      : run.entries[run.frameAt(step.frame).entryCount - 1]?.text.startsWith('fsync') === false,
   ),
   claim(
     /told OK, (but its znode is gone|and its write has survived)/,
@@ -115,14 +121,14 @@ function subjectOf(name: string) {
 }
 
 test.each([
-  ['three-workers', 8, 'Only w2 created /payout/leader'],
+  ['three-workers', 7, 'Only w2 created /payout/leader'],
   ['leader-crashes', 7, 'w2 became the leader 12 s after w1 had lost power'],
-  ['crash-loses-unsynced-write', 8, 'w1 was told OK, but its znode is gone'],
+  ['crash-loses-unsynced-write', 7, 'w1 was told OK, but its znode is gone'],
   ['two-updates', 7, 'The counter ends at 30, so both additions count'],
-  ['watch-and-read-again', 7, 'It never saw 200 and 300'],
+  ['watch-and-read-again', 7, 'It never saw 100, 300, and 400'],
   ['acl-not-inherited', 1, 'w1 is locked out'],
   ['fragmented-frames', 7, 'received 13 chunks, and decoded 15 requests'],
-  ['power-loss-during-write', 22, 'w1 got ConnectionLoss, and after the restart w3 read batch=100'],
+  ['power-loss-during-write', 7, 'w1 got ConnectionLoss, and after the restart w3 read batch=100'],
   ['session-outlives-connection', 11, 'w1 is connected again, and still holds'],
   ['duplicate-write', 7, 'Order 17 is paid twice'],
   ['session-expires-takes-ephemerals', 11, 'disconnected 4 s before its session expired'],
