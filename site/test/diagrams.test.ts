@@ -63,8 +63,8 @@ async function drawingErrors(url: string): Promise<{ readonly count: number; rea
 describeSite('diagrams', (site) => {
   test('every label fits its box, and every arrow is drawn', async () => {
     await site.visit('/chapters/05-jute', {}, async (page) => {
-      for (const { folder, page: source } of chapters) {
-        const { count, errors } = await page.evaluate(drawingErrors, `../${folder}/`);
+      for (const { url, file: source } of chapters.flatMap(({ pages }) => pages)) {
+        const { count, errors } = await page.evaluate(drawingErrors, `../..${url}/`);
         expect(count, source).toBe(readFileSync(join(project, source), 'utf8').split('```mermaid').length - 1);
         expect.soft(errors, 'Break the label with <br/>, or correct site/plugins/diagrams/measure.mjs').toEqual([]);
       }

@@ -22,6 +22,8 @@ const PAGES = [
 const FURTHER_PAGES = [
   '/routes',
   '/chapters/06-network-protocol',
+  '/chapters/06-network-protocol/tour',
+  '/chapters/06-network-protocol/deeper',
   '/chapters/06-network-protocol/facts',
   '/use-it-in-your-tests',
   '/stories/two-leaders',
@@ -220,7 +222,7 @@ describeSite('navigation', (site) => {
   });
 
   test('the sidebar lists all 34 chapters in five parts, and Next opens the following chapter', async () => {
-    await site.visit('/chapters/06-network-protocol', {}, async (page) => {
+    await site.visit('/chapters/06-network-protocol/deeper', {}, async (page) => {
       const links = page.locator('.theme-doc-sidebar-menu a[href*="/chapters/"]');
       const labels = await links.allTextContents();
       expect(labels.map((label) => label.slice(0, 2))).toEqual(
@@ -330,7 +332,7 @@ describeSite('navigation', (site) => {
   });
 
   test("a tour stop links to Apache's source and to ours", async () => {
-    await site.visit('/chapters/17-leader', {}, async (page) => {
+    await site.visit('/chapters/17-leader/tour', {}, async (page) => {
       const links = page.locator('[data-steps] > li', { hasText: 'Leader.tryToCommit' }).getByRole('link');
       expect(await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')))).toEqual([
         expect.stringMatching(/\/apache\/zookeeper\/blob\/release-3\.9\.5\/.*\/Leader\.java#L\d+$/),
