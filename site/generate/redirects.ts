@@ -6,10 +6,11 @@ import { routePath } from '../../scripts/site/address.node';
 import { releases } from '../plugins/renames';
 import { htmlFile, writeFile } from './output';
 
-/** Test drivers that were removed, each with the one that does its job now. */
+/** Files that were removed, each with the one that does its job now. */
 const SUCCESSORS = {
   '07-standalone-startup/simulation/careful-writer': 'simulator/cluster/ensemble/client-workload',
   '07-standalone-startup/simulation/troubled-run': 'simulator/cluster/ensemble/ensemble-fault-run',
+  '21-distributed-lock/support/state-node': '21-distributed-lock/support/container-warning',
   'simulator/cluster/server/durability-workload': 'simulator/cluster/ensemble/client-workload',
   'simulator/cluster/server/server-fault-run': 'simulator/cluster/ensemble/ensemble-fault-run',
 };

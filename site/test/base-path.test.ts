@@ -40,6 +40,7 @@ test.each([
     'source/chapters/simulator/cluster/server/server-fault-run.ts',
     'source/simulator/cluster/ensemble/ensemble-fault-run.ts',
   ],
+  ['api/21-distributed-lock/support/state-node', 'api/21-distributed-lock/support/container-warning'],
   ['source/chapters/simulator/world/timeline.ts', 'source/simulator/world/timeline.ts'],
   ['source/chapters/17-leader/scenarios/quorum-write.ts', 'source/simulator/scenarios/17-leader/quorum-write.ts'],
   ['source/chapters/32-storage/crash-points.test.ts', 'source/tests/chapters/32-storage/crash-points.test.ts'],
