@@ -16,7 +16,7 @@ const linesOf = ({ steps }: Trace) => steps.map(({ apache }) => apache?.stack[0]
 
 describeWithPeers([peers.apacheServer, peers.curator], 'real servers', () => {
   test.each(isExhaustive ? scenarioNames() : QUICK_SCENARIOS)('take the steps of %s', async (name) => {
-    const [scenario, recorded] = await Promise.all([loadScenario(name), loadTrace(name)]);
+    const [scenario, recorded] = [await loadScenario(name), loadTrace(name)];
     const live = joinTrace(name, scenario, await recordScenario(scenario, { timeoutMs: HANG_TIMEOUT_MS }));
     const placesOf = live.versions.ZooKeeper === recorded.versions.ZooKeeper ? linesOf : methodsOf;
     expect(placesOf(live), `run: npm run trace ${name} -- --save`).toEqual(placesOf(recorded));

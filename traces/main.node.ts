@@ -10,12 +10,13 @@ import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import { exitOnInterrupt } from '#tests/processes/exit-on-interrupt.node.js';
 import { terminalTheme } from '../labs/runner/report/terminal.node.js';
 import { debugScenario, defaultTarget } from './apache/debug.node.js';
-import { loadScenario, loadTrace, saveRecording, scenarioNames } from './catalog.node.js';
+import { chapterFolderOf, loadScenario, loadTour, loadTrace, saveRecording, scenarioNames } from './catalog.node.js';
 import { checkoutReader, sourcesJarReader } from './java-sources.node.js';
 import type { Recording } from './recording.js';
 import { installedVersions, recordScenario } from './run/record.node.js';
-import type { Scenario, ZoowalkProbe } from './scenario.js';
+import type { Scenario } from './scenario.js';
 import { formatTrace } from './terminal/format-trace.js';
+import type { ZoowalkProbe } from './tour.js';
 import { joinTrace } from './trace.js';
 import { lineOf } from './zoowalk/instrument.node.js';
 
@@ -75,12 +76,12 @@ async function run(name: string | undefined, options: Options): Promise<void> {
   return options.debug === undefined ? print(name, options) : debug(name, options);
 }
 
-async function list(): Promise<void> {
-  const all = await Promise.all(scenarioNames().map(async (name) => ({ name, ...(await loadScenario(name)) })));
+function list(): void {
+  const all = scenarioNames().map((name) => ({ name, chapter: Number.parseInt(chapterFolderOf(name), 10) }));
   const header = ['Ch', 'Scenario', 'What it traces'].map(theme.bold);
   const rows = all
     .toSorted((a, b) => a.chapter - b.chapter)
-    .map(({ chapter, name, title }) => [chapter, theme.name(name), title]);
+    .map(({ chapter, name }) => [chapter, theme.name(name), loadTour(name).title]);
   console.log(formatTable([header, ...rows], { align: ['right', 'left'] }).join('\n'));
   console.log('\nStart with:  npm run trace write');
 }
@@ -116,7 +117,7 @@ async function save(names: readonly string[], options: Options): Promise<void> {
 }
 
 async function debug(name: string, { debug: chosen, port }: Options): Promise<void> {
-  const trace = await loadTrace(name);
+  const trace = loadTrace(name);
   const target = typeof chosen === 'string' ? chosen : defaultTarget(trace);
   const processes = [...new Set(trace.steps.map(({ on }) => on))];
   if (!processes.includes(target))

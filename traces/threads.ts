@@ -40,7 +40,7 @@ const THREADS = {
 
 export type ThreadName = keyof typeof THREADS;
 
-const THREAD_NAMES = Object.keys(THREADS) as readonly ThreadName[];
+export const THREAD_NAMES = Object.keys(THREADS) as readonly ThreadName[];
 
 /** @returns null for a thread that the book does not name */
 export function threadNameOf(javaName: string): ThreadName | null {

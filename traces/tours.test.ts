@@ -1,11 +1,11 @@
 /** Checks the book's tours against the recorded traces. live.node.test.ts checks those against the real servers. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { chapterPages } from '#tests/harness/chapter-text.node.js';
 import { chaptersDirectory } from '#tests/harness/facts.node.js';
 import { PROJECTS } from '../scripts/apache-links/projects.js';
-import { loadScenario, loadTrace, scenarioNames, scenariosIn } from './catalog.node.js';
+import { loadScenario, loadTrace, scenarioNames } from './catalog.node.js';
 import { loadTourTrace } from './site-data.node.js';
 
 /** Its tour is of Jute's compiler, which runs when ZooKeeper is built. */
@@ -14,8 +14,15 @@ const BUILD_TIME_TOUR = '05-jute/index.mdx';
 const pages = chapterPages().map((path) => ({ path, text: readFileSync(join(chaptersDirectory, path), 'utf8') }));
 const toured = pages.filter(({ path, text }) => path !== BUILD_TIME_TOUR && text.includes('\n## A tour of'));
 
-test.each(toured)('the real server takes the tour in $path', async ({ text }) => {
-  const traces = await Promise.all(scenariosIn(text).map(loadTrace));
+const scenariosIn = (page: string): string[] => page.match(/(?<=^<Trace scenarios=")[^"]*/gm) ?? [];
+
+test.each(['scenarios', 'recorded'])('each file in %s/ belongs to a tour', (folder) => {
+  const files = readdirSync(new URL(folder, import.meta.url));
+  expect(files.flatMap((file) => /^(.+)\.(ts|json)$/.exec(file)?.[1] ?? []).sort()).toEqual(scenarioNames().sort());
+});
+
+test.each(toured)('the real server takes the tour in $path', ({ text }) => {
+  const traces = scenariosIn(text).map(loadTrace);
   expect(text, 'the tour needs <Steps />').toMatch(/^<Steps\b/m);
   expect(text, 'the steps take the place of a table').not.toMatch(/^\| Stop \|/m);
   expect(traces.length, 'the tour needs a <Trace scenarios="…" />').toBeGreaterThan(0);
@@ -27,11 +34,11 @@ test.each(toured)('the real server takes the tour in $path', async ({ text }) =>
 });
 
 test.each(scenarioNames())('the scenario %s is complete', async (name) => {
-  const { chapter, steps } = await loadScenario(name);
-  // Rejects if a function of ours, its call or a marked line is gone.
-  const { versions } = await loadTourTrace(name);
+  const { steps } = await loadScenario(name);
+  // Throws if a function of ours, its call or a marked line is gone.
+  const { versions, chapterFolder } = loadTourTrace(name);
   expect(versions).toEqual(Object.fromEntries(PROJECTS.map((project) => [project.name, project.version])));
-  expect(scenariosIn(pages.find(({ path }) => Number.parseInt(path, 10) === chapter)?.text ?? '')).toContain(name);
+  expect(scenariosIn(pages.find(({ path }) => path.startsWith(chapterFolder))?.text ?? '')).toContain(name);
   const mainSteps = steps.filter(({ isDetail }) => !isDetail);
   expect(mainSteps.length).toBeLessThanOrEqual(25);
   const differing = steps.filter(

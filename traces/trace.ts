@@ -1,8 +1,8 @@
-/** Joins a scenario with a recording of it. The result is plain data, which the terminal and the site's player draw. */
+/** Joins a tour with a recording of it. The result is plain data, which the terminal and the site's player draw. */
 import { frameName, frameUrl, isFrameOf, type JavaFrame, parseFrame, type Versions } from './java-frame.js';
 import type { ApacheObservation, RecordedStep, Recording, ZoowalkObservation } from './recording.js';
-import type { ApacheProbe, Handoff, Question, Scenario, Step, ZoowalkProbe } from './scenario.js';
 import { type ThreadName, threadNameOf } from './threads.js';
+import type { ApacheProbe, Handoff, Question, Step, Tour, ZoowalkProbe } from './tour.js';
 import type { Values } from './values.js';
 
 export interface Trace {
@@ -45,22 +45,22 @@ export interface ZoowalkStep extends ZoowalkObservation {
   readonly path: string;
 }
 
-/** @throws {Error} if the scenario has changed since the recording */
-export function joinTrace(name: string, scenario: Scenario, { versions, steps }: Recording): Trace {
-  const stale = scenario.steps.findIndex((step, index) => !isRecordingOf(step, steps[index]));
-  if (stale >= 0 || steps.length !== scenario.steps.length) {
-    const place = stale >= 0 ? `step ${stepNumber(scenario.steps, stale)}` : 'the number of steps';
+/** @throws {Error} if the tour has changed since the recording */
+export function joinTrace(name: string, tour: Tour, { versions, steps }: Recording): Trace {
+  const stale = tour.steps.findIndex((step, index) => !isRecordingOf(step, steps[index]));
+  if (stale >= 0 || steps.length !== tour.steps.length) {
+    const place = stale >= 0 ? `step ${stepNumber(tour.steps, stale)}` : 'the number of steps';
     throw new Error(
       `the recording of "${name}" differs from its scenario in ${place}; run: npm run trace ${name} -- --save`,
     );
   }
   return {
     name,
-    title: scenario.title,
-    setting: scenario.setting,
+    title: tour.title,
+    setting: tour.setting,
     versions,
-    steps: scenario.steps.map((step, index) => ({
-      number: stepNumber(scenario.steps, index),
+    steps: tour.steps.map((step, index) => ({
+      number: stepNumber(tour.steps, index),
       ...joinStep(step, steps[index] as RecordedStep, versions),
     })),
   };

@@ -33,8 +33,8 @@ export async function writeApacheSource(outDir: string): Promise<void> {
   const { files, missing } = pinnedSources((activity) =>
     process.send ? process.send(activity) : console.log(activity),
   );
-  const problems = (await Promise.all(scenarioNames().map((name) => checkJavaMarks(name, files)))).flat();
-  if (problems.length > 0) throw new Error(`These marks in traces/scenarios/ are wrong:\n${problems.join('\n')}`);
+  const problems = scenarioNames().flatMap((name) => checkJavaMarks(name, files));
+  if (problems.length > 0) throw new Error(`These marks are wrong:\n${problems.join('\n')}`);
   if (missing.length > 0) {
     const message = `The site has only links to the source of ${missing.map(({ name }) => name).join(' and ')}.`;
     if (peersAreRequired()) throw new Error(`${message}\n${HOW_TO_GET_JAVA}`);

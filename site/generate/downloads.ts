@@ -1,7 +1,6 @@
 /** Writes the data that the book's pages download when the reader needs it: traces, listings, stories, and what the labs' editors run. */
 import { allHandlers } from '../../simulator/player/handlers/handler-table';
-import { scenariosIn } from '../../traces/catalog.node';
-import { allPages, chapters } from '../book';
+import { allPages } from '../book';
 import { deferredFileOf, renderDiagramsIn } from '../plugins/diagrams/deferred';
 import { readProjectFile } from '../project-file';
 import { bundleCompiler } from './lab-compiler';
@@ -10,7 +9,7 @@ import { renameIndex } from './lab-migration';
 import { writeData } from './output';
 import { extractStepCode } from './step-code';
 import { writeStories } from './stories';
-import { loadTrace, playerTrace } from './traces';
+import { writeTraces } from './traces';
 
 export async function writeDownloads(outDir: string): Promise<void> {
   // The diagrams come first, because another thread draws them.
@@ -36,9 +35,4 @@ async function writeCode(outDir: string): Promise<void> {
   for (const [folder, modules] of library.labs) writeData(outDir, `lab-checks/${folder}`, modules);
   writeData(outDir, 'lab-renames', renameIndex());
   writeData(outDir, 'lab-compiler', await bundleCompiler());
-}
-
-async function writeTraces(outDir: string): Promise<void> {
-  const names = chapters.flatMap(({ tour }) => (tour ? scenariosIn(readProjectFile(tour.file)) : []));
-  for (const name of names) writeData(outDir, `traces/${name}`, playerTrace(await loadTrace(name)));
 }

@@ -1,5 +1,5 @@
 /**
- * Loads the traces that the chapters play, with Zoowalk's code for their steps. An unknown scenario, a stale recording or a
+ * Loads the traces that the chapters play, with Zoowalk's code for their steps. An invalid tour, a stale recording or a
  * missing line of ours fails the build. apache.ts supplies the Java.
  */
 import type { Listing } from '../../traces/listing/listing';
@@ -7,6 +7,7 @@ import type { TourStep, TourTrace } from '../../traces/site-data.node';
 import { extractSymbol, parseSource, symbolAt } from '../plugins/source-symbols';
 import { readProjectFile } from '../project-file';
 import { sourceUrl } from '../repository';
+import { writeData } from './output';
 
 export interface PlayerTrace {
   readonly steps: readonly PlayerStep[];
@@ -20,14 +21,19 @@ export interface PlayerStep extends TourStep {
   readonly gaps: readonly string[];
 }
 
-/** The site is CommonJS, and the scenarios are ES modules. */
+/** The site is CommonJS, and traces/ has ES modules. */
 export const loadTrace = async (name: string): Promise<TourTrace> =>
   (await import('../../traces/site-data.node.js')).loadTourTrace(name);
 
 export const ourUrlOf = ({ ourListing }: TourStep): string | null =>
   ourListing && sourceUrl(ourListing.path, ourListing.line);
 
-export function playerTrace({ steps }: TourTrace): PlayerTrace {
+export async function writeTraces(outDir: string): Promise<void> {
+  const { scenarioNames } = await import('../../traces/catalog.node.js');
+  for (const name of scenarioNames()) writeData(outDir, `traces/${name}`, playerTrace(await loadTrace(name)));
+}
+
+function playerTrace({ steps }: TourTrace): PlayerTrace {
   const paths = steps.flatMap(({ ours }) => ours?.path ?? []);
   return {
     steps: steps.map((step) => ({

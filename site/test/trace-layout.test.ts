@@ -1,9 +1,13 @@
 /** Tests where the trace player puts lanes and steps. */
 import { expect, test } from 'vitest';
-import { type Handoff, message, queue } from '../../traces/scenario.js';
 import type { ThreadName } from '../../traces/threads.js';
+import type { Handoff } from '../../traces/tour.js';
 import type { TraceStep } from '../../traces/trace.js';
 import { lanesOf, laneY, layOut, ZOOWALK_LANE } from '../src/components/trace/layout';
+
+function message(name: string, fromProcess: string, fromThread: ThreadName): Handoff {
+  return { kind: 'message', name, fromProcess, fromThread };
+}
 
 /** @param thread null for a step that only Zoowalk takes */
 function step(on: string, thread: ThreadName | null, via: Handoff | null = null, javaThread = `${thread}`): TraceStep {
@@ -15,7 +19,7 @@ function step(on: string, thread: ThreadName | null, via: Handoff | null = null,
 test('lanes are grouped by process, and include senders that take no step', () => {
   const steps = [
     step('zoo3', 'LearnerHandler', message('REQUEST', 'zoo1', 'FollowerRequestProcessor')),
-    step('zoo1', 'commit', queue('committedRequests', 'QuorumPeer')),
+    step('zoo1', 'commit', { kind: 'queue', name: 'committedRequests', fromProcess: null, fromThread: 'QuorumPeer' }),
     step('zoo3', null),
     step('zoo3', 'LearnerHandler'),
   ];
@@ -37,9 +41,11 @@ test("a handoff starts in the sender's lane, one column earlier and inside the p
 
 test('a handoff can start at an earlier step, but not at a later one', () => {
   const sentAt = (number: number) =>
-    [step('zoo1', 'main'), step('zoo2', 'main'), step('zoo3', 'main', message('vote', 'zoo1', 'main', number))].map(
-      (each, index) => ({ ...each, number: String(index + 1) }),
-    );
+    [
+      step('zoo1', 'main'),
+      step('zoo2', 'main'),
+      step('zoo3', 'main', { ...message('vote', 'zoo1', 'main'), sentAt: number }),
+    ].map((each, index) => ({ ...each, number: String(index + 1) }));
   const [first, , third] = layOut(sentAt(1)).marks;
   expect(third?.arrival?.from).toEqual({ x: first?.x, y: first?.y });
   expect(() => layOut(sentAt(3))).toThrow('vote cannot be sent at step 3');

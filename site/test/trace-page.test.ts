@@ -44,7 +44,7 @@ test('a trace without groups is one player', async () => {
 });
 
 test.each([
-  [['<Trace scenarios="wirte" />'], /index\.mdx, line 1: unknown scenario "wirte"; traces\/scenarios\/ has .*write/],
+  [['<Trace scenarios="wirte" />'], /index\.mdx, line 1: unknown tour "wirte"; chapters\/\*\/tours\/ has .*write/],
   [['<Steps />'], 'needs a <Trace /> above it'],
   [[WRITE, 'See <Steps />'], 'in a paragraph of its own'],
   [[WRITE, '<Steps to={3} />'], 'line 3: write <Steps to={…} />, and <Steps /> for the last'],

@@ -16,7 +16,7 @@ const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 375, height: 667 };
 const OTHER_CONTENT = ['.markdown > :not([data-steps], [data-trace])'];
 
-const { steps } = await loadTrace('write');
+const { steps } = loadTrace('write');
 const commit = steps.find(({ apache }) => apache?.stack[0].name === 'Leader.tryToCommit');
 const COMMIT_ID = `#write-${commit?.number}`;
 /** Where these peers are, the build had Maven. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ApacheProbe, Step } from '../scenario.js';
+import type { ApacheProbe, Step } from '../tour.js';
 import { type Hit, StepMatcher } from './step-matcher.js';
 
 const step = (at: string, probe: Partial<ApacheProbe> = {}): Step => ({

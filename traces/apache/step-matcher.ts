@@ -6,8 +6,8 @@
  */
 import type { ApacheObservation } from '../recording.js';
 import { describeMiss, labelValues, listMisses, type RawValue } from '../run/readings.js';
-import type { ApacheProbe, Step } from '../scenario.js';
 import { threadNameOf } from '../threads.js';
+import type { ApacheProbe, Step } from '../tour.js';
 import { hasValuesOf, isThreadOf, stepNumber } from '../trace.js';
 
 /** A thread has stopped at a breakpoint. */

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { jvmOptions } from '#tests/peers/java.node.js';
 import { javaBinary } from '#tests/peers/peers.node.js';
 import { spawnManaged } from '#tests/processes/child-process.node.js';
-import type { ApacheProbe } from '../scenario.js';
+import type { ApacheProbe } from '../tour.js';
 import type { Hit } from './step-matcher.js';
 
 const SOURCE = fileURLToPath(new URL('./Tracer.java', import.meta.url));

@@ -1,6 +1,6 @@
 /** The Java here is our own. marks.node.test.ts reads Apache's. */
 import { expect, test } from 'vitest';
-import type { Mark } from '../scenario.js';
+import type { Mark } from '../tour.js';
 import { excerptOf } from './excerpt.js';
 import { checkJavaAnchors, type Listing, listingOf } from './listing.js';
 

@@ -1,6 +1,6 @@
 /** What a step shows of one file. It holds line numbers, names and values, and no source code. */
 import { sourcePath } from '../java-frame.js';
-import type { ApacheProbe, Mark, ZoowalkProbe } from '../scenario.js';
+import type { ApacheProbe, Mark, ZoowalkProbe } from '../tour.js';
 import type { ApacheStep } from '../trace.js';
 import type { Values } from '../values.js';
 

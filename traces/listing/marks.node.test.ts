@@ -1,4 +1,4 @@
-/** Checks the scenarios' marks against Apache's source, as the site's build does. */
+/** Checks the tours' marks against Apache's source, as the site's build does. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -30,9 +30,11 @@ test("the reader's checkouts take the place of Maven, if they hold the right rel
   expect(() => pinnedSources(expect.unreachable, createCheckout('zookeeper', '3.8.0', file))).toThrow('version 3.8.0');
 });
 
-test('a mark whose line is not there is reported with its scenario and step', async () => {
-  expect(await checkJavaMarks('write', new Map([[LEADER, 'class A {}']]))).toContainEqual(
-    expect.stringMatching(/^write, step \d+, Leader\.processAck: line \d+ has no "synchronized"/),
+test('a mark whose line is not there is reported with its file and step', () => {
+  expect(checkJavaMarks('write', new Map([[LEADER, 'class A {}']]))).toContainEqual(
+    expect.stringMatching(
+      /^chapters\/17-leader\/tours\/write\.yaml, step \d+, Leader\.processAck: line \d+ has no "synchronized"/,
+    ),
   );
 });
 
@@ -47,9 +49,9 @@ test("a text in Zoowalk's code must be on exactly one line, of the function or e
 
 // These peers come from Maven, so it can download the sources too.
 describeWithPeers([peers.apacheServer, peers.curator], "Apache's source", () => {
-  test('has the lines of every mark', async () => {
+  test('has the lines of every mark', () => {
     const { files, missing } = pinnedSources(() => {});
     expect(missing, 'run npm run setup:peers').toEqual([]);
-    expect((await Promise.all(scenarioNames().map((name) => checkJavaMarks(name, files)))).flat()).toEqual([]);
+    expect(scenarioNames().flatMap((name) => checkJavaMarks(name, files))).toEqual([]);
   });
 });

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import ts from 'typescript';
 import { findFunction } from '#tests/harness/call-tracer.node.js';
-import type { Step, ZoowalkProbe } from '../scenario.js';
+import type { Step, ZoowalkProbe } from '../tour.js';
 
 const CHAPTERS = fileURLToPath(new URL('../../chapters', import.meta.url));
 const PROBE_MODULE = fileURLToPath(new URL('./probe.node.ts', import.meta.url));

@@ -4,7 +4,7 @@
  */
 import type { ZoowalkObservation } from '../recording.js';
 import { describeMiss, labelValues, listMisses } from '../run/readings.js';
-import type { Step, ZoowalkProbe } from '../scenario.js';
+import type { Step, ZoowalkProbe } from '../tour.js';
 import { hasValuesOf, stepNumber } from '../trace.js';
 import type { Call } from './probe.node.js';
 

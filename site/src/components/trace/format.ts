@@ -1,5 +1,5 @@
 /** What plugins/remark-traces.ts writes into a page. The code and the call stacks are downloaded when they are shown. */
-import type { Handoff, Question } from '../../../../traces/scenario';
+import type { Handoff, Question } from '../../../../traces/tour';
 import type { Values } from '../../../../traces/values';
 import type { Layout } from './layout';
 

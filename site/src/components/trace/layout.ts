@@ -2,7 +2,7 @@
  * Lays out the map of a trace. Each thread is a row, so that its name is legible however many there are, and each step is
  * a column. All lengths are in pixels.
  */
-import type { Handoff } from '../../../../traces/scenario';
+import type { Handoff } from '../../../../traces/tour';
 import type { TraceStep } from '../../../../traces/trace';
 
 export interface ProcessLanes {
