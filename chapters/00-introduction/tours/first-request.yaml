@@ -52,7 +52,7 @@ steps:
       show: { op: p.requestHeader.type, xid: p.requestHeader.xid }
       when: { op: create }
       marks:
-        - { at: 106 outgoingQueue, note: 'The packet that step 2 queued.' }
+        - { at: 106 outgoingQueue }
         - { at: 115 setXid }
         - { at: 117 createBB, note: 'Turns the request into bytes, in the buffer `bb`.' }
         - { at: 119 write, note: 'Once it is sent, the packet moves to `pendingQueue` to await its reply.' }
@@ -224,7 +224,7 @@ steps:
       show: { op: request.type, xid: request.cxid, zxid: hdr.zxid, error: hdr.err }
       when: { op: create, error: OK }
       marks:
-        - { at: 158 applyRequest, note: 'Step 9 happened within this call.' }
+        - { at: 158 applyRequest }
         - { at: 588 ReplyHeader, note: "`cxid` is the server's name for the client's xid." }
         - { at: 594 sendResponse, note: 'Queues the reply for an NIO worker, which writes it to the socket.' }
       folds: [{ at: 160 cnxn, lines: 427 }]

@@ -55,7 +55,7 @@ steps:
       show: { bytes: p.bb.capacity }
       when: { bytes: '74' }
       marks:
-        - { at: 117 createBB, note: 'Steps 1 and 2 happened within this call.' }
+        - { at: 117 createBB }
         - { at: 119 write, note: '`bb` is the whole frame: 4 bytes of length, 8 of header and 62 of body.' }
       folds: [{ at: 69 sock, lines: 36 }, { at: 112 requestHeader, lines: 5 }, { at: 120 hasRemaining, lines: 11 }]
     ours:

@@ -56,7 +56,7 @@ steps:
       marks:
         - { at: 139 FileTxnSnapLog, note: 'Manages the two data directories, but loads nothing yet.' }
         - { at: 144 ZooKeeperServer }
-        - { at: 160 configure, lines: 2, note: 'Steps 4 to 10 all happen inside these two calls.' }
+        - { at: 160 configure, lines: 2 }
       folds:
         - { at: 126 try, lines: 13 }
         - { at: 140 JvmPauseMonitor, lines: 4 }
@@ -195,8 +195,8 @@ steps:
       thread: main
       show: { state: state }
       marks:
-        - { at: 797 createSessionTracker, note: 'Step 8.' }
-        - { at: 800 setupRequestProcessors, note: 'Step 9.' }
+        - { at: 797 createSessionTracker }
+        - { at: 800 setupRequestProcessors }
         - at: 810 setState
           note: The network threads check this state at each frame, and no longer close a client's connection.
     ours:

@@ -34,7 +34,7 @@ steps:
       thread: main
       show: { id: config.serverId }
       marks:
-        - { at: 125 parse, note: 'Step 1 ran in this call.' }
+        - { at: 125 parse }
         - { at: 136 isDistributed, note: 'True if there are several voters, or with `standaloneEnabled=false`.' }
         - { at: 137 runFromConfig, note: 'Runs an ensemble member, and returns only when it has shut down.' }
       folds: [{ at: 128 purge, lines: 7 }]

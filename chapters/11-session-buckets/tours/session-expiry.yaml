@@ -241,7 +241,7 @@ steps:
       thread: sync
       show: { session: request.sessionId }
       marks:
-        - { at: 111 processTxn, note: 'Steps 10 and 11. It also removed the session from the tracker.' }
+        - { at: 111 processTxn, note: 'Besides steps 10 and 11, it removed the session from the tracker.' }
         - { at: 118 connClosedByClient, note: 'True for any request without a connection, such as that of step 8.' }
         - { at: 122 closeSession, lines: 2, note: 'Looks up the connection by its session ID, and closes it.' }
       folds: [{ at: 119 check, lines: 3 }, { at: 128 getHdr, lines: 14 }]

@@ -28,7 +28,7 @@ steps:
       thread: QuorumPeer
       show: { from: entry.key, candidate: vote.id }
       marks:
-        - { at: 763 addQuorumVerifier, note: 'The verifier from step 1.' }
+        - { at: 763 addQuorumVerifier }
         - { at: 766 addQuorumVerifier, note: 'Only during a reconfiguration. The vote then needs a quorum of both.' }
         - { at: 775 addAck, note: 'A matching vote counts as an ACK. So far, `zoo3` has only its own.' }
       folds: [{ at: 770 views, lines: 2 }]

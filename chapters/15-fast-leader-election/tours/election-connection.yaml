@@ -13,7 +13,7 @@ steps:
       marks:
         - { at: 740 senderWorkerMap, note: 'The map has a sender thread for each connected peer, by its server ID.' }
         - { at: 754 recreateSocketAddresses, note: 'A peer that was restarted may have a new IP address.' }
-        - { at: 761 connectOne, note: "Goes on to the next step, with the address from the peer's `server.2` line." }
+        - { at: 761 connectOne, note: "Uses the address from the peer's `server.2` line." }
       folds: [{ at: 742 isMultiAddressEnabled, lines: 6 }, { at: 756 lastSeenQV, lines: 2 }]
     ours:
       file: 15-fast-leader-election/quorum-cnx-manager.ts

@@ -103,7 +103,7 @@ steps:
       thread: LearnerHandler
       show: { zxid: newLeaderZxid }
       marks:
-        - { at: 556 syncFollower, note: 'Steps 2 to 4. It returned false: this follower needs no snapshot.' }
+        - { at: 556 syncFollower, note: 'It returned false: this follower needs no snapshot.' }
         - at: 604 NEWLEADER
           lines: 2
           note: Marks the end of the history. Its zxid is the epoch with a counter of 0.

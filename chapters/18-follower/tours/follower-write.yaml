@@ -229,7 +229,7 @@ steps:
       when: { zxid: '0x100000003' }
       marks:
         - { at: 105 firstElementZxid, note: 'The leader commits in order, so a COMMIT must name the oldest proposal.' }
-        - { at: 110 pendingTxns, note: 'The transaction from step 8.' }
+        - { at: 110 pendingTxns }
         - { at: 112 commitProcessor, note: 'Adds it to `committedRequests`, for the commit thread.' }
       folds: [{ at: 100 pendingTxns, lines: 4 }]
     ours:

@@ -165,7 +165,7 @@ steps:
       show: { packet: pkt.type, zxid: pkt.zxid }
       when: { zxid: '0x100000003' }
       marks:
-        - { at: 408 removeProposedPacket, note: 'The packet from step 6.' }
+        - { at: 408 removeProposedPacket }
         - { at: 412 cacheCommittedPacket, note: 'For an observer that joins later, as in step 5.' }
         - { at: 413 sendPacket, note: "Adds it to each active observer's `queuedPackets`, and does no I/O." }
     ours:

@@ -69,7 +69,7 @@ steps:
       thread: sync
       show: { checksum: crc.adler }
       marks:
-        - { at: 311 getSerializeData, note: 'The body from step 3.' }
+        - { at: 311 getSerializeData }
         - { at: 317 update, note: 'It covers the body alone, and not the length or the end marker.' }
         - { at: 318 writeLong, note: 'Despite the name `crc`, this is Adler-32. It fills half of the 8 bytes.' }
       folds: [{ at: 277 hdr, lines: 34 }, { at: 320 OutputArchive, lines: 6 }]

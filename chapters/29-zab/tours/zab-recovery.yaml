@@ -301,7 +301,7 @@ steps:
         - at: 879 closeAllConnections
           note: The client that is waiting for `/undecided` gets `ConnectionLoss`, which means that the outcome is
             unknown.
-        - { at: 882 shutdown, note: 'Leads to the next step.' }
+        - { at: 882 shutdown }
       folds: [{ at: 864 isShutdown, lines: 11 }, { at: 884 learners, lines: 8 }]
     ours:
       file: 17-leader/leader.ts

@@ -308,7 +308,7 @@ steps:
       marks:
         - { at: 393 queuesToDrain, note: 'The sessions whose writes were just applied.' }
         - { at: 396 needCommit, note: "Stops at the session's next write, which no later read may overtake." }
-        - { at: 398 sendToNextProcessor, note: 'The read from step 4.' }
+        - { at: 398 sendToNextProcessor }
       folds:
         - { at: 206 requestsToProcess, lines: 2 }
         - { at: 216 synchronized, lines: 70 }

@@ -220,7 +220,7 @@ steps:
       thread: main
       show: { last zxid: zkDb.dataTree.lastProcessedZxid }
       marks:
-        - { at: 542 loadDataBase, note: 'Steps 1 to 10 all ran inside this call.' }
+        - { at: 542 loadDataBase }
         - at: 551 takeSnapshot
           values: [last zxid]
           note: Writes `snapshot.4`. No client is served yet, so this one is not fuzzy.
