@@ -17,7 +17,11 @@ const INLINE_PARENTS = /^(paragraph|heading|tableCell|emphasis|strong|link|linkR
 export default function remarkSections() {
   return (tree: Root, page: VFile): void => {
     const sections = [{ heading: '', anchor: '', blocks: [] as Nodes[] }];
-    for (const node of tree.children) {
+    // A tour contains its prose and headings.
+    const blocks = tree.children.flatMap((node): Nodes[] =>
+      'data-trace' in propertiesOf(node) && 'children' in node ? node.children : [node],
+    );
+    for (const node of blocks) {
       if (node.type === 'heading' && node.depth > 1 && node.depth <= MAX_SECTION_DEPTH)
         sections.push({ heading: textOf(node), anchor: String(propertiesOf(node).id), blocks: [] });
       else sections.at(-1)?.blocks.push(node);

@@ -5,14 +5,25 @@
  *     <Steps to={4} />
  *     <Steps />
  *
- * Each `<Steps>` continues where the previous one ended. A trace without any is one player, which shows a step at a time.
+ * Each `<Steps>` continues where the previous one ended. `<Step tour="write" number={14} />` shows one step by itself.
+ * A page imports only the components that it uses, so the other pages do not download them.
  */
+import { dirname, join, relative } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { Root, RootContent } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
 import type { TourStep, TourTrace } from '../../traces/site-data.node';
+import { chapterUrl, project } from '../book';
 import { loadTrace, ourUrlOf } from '../generate/traces';
-import type { QuestionData, StepsData, StepText, TraceData } from '../src/components/trace/format';
+import {
+  type QuestionData,
+  type StepData,
+  type StepsData,
+  type StepText,
+  stepAnchor,
+  type TraceData,
+} from '../src/components/trace/format';
 import { layOut } from '../src/components/trace/layout';
 import { atLocation, locatedError } from './citation';
 import { element } from './element';
@@ -20,34 +31,52 @@ import { attribute, type Tag } from './jsx-tag';
 
 export default function remarkTraces() {
   return async (tree: Root, page: VFile): Promise<void> => {
-    visit(tree, (node, _, parent) => {
-      if (!('attributes' in node) || (node.name !== 'Trace' && node.name !== 'Steps')) return;
-      if (parent !== tree) throw locatedError(page, node, `write <${node.name} /> in a paragraph of its own`);
-    });
-    const tags = tree.children.filter((node): node is Tag => node.type === 'mdxJsxFlowElement');
     const tours: { readonly head: Tag; readonly groups: Tag[] }[] = [];
-    for (const tag of tags) {
-      if (tag.name === 'Trace') tours.push({ head: tag, groups: [] });
-      if (tag.name === 'Steps' && tours.at(-1)?.groups.push(tag) === undefined)
-        throw locatedError(page, tag, '<Steps /> needs a <Trace /> above it');
-    }
-    const replacements = new Map<RootContent, RootContent[]>();
-    for (const { head, groups } of tours) {
-      const traces = await Promise.all(attribute(head, 'scenarios').split(' ').map(loadTrace)).catch((error: Error) => {
-        throw locatedError(page, head, error.message);
+    const singles: Tag[] = [];
+    visit(tree, (node, _, parent) => {
+      if (!('attributes' in node) || !/^(Trace|Steps?)$/.test(node.name ?? '')) return;
+      if (parent !== tree || node.type !== 'mdxJsxFlowElement')
+        throw locatedError(page, node, `write <${node.name} /> in a paragraph of its own`);
+      if (node.name === 'Step') singles.push(node);
+      else if (node.name === 'Trace') tours.push({ head: node, groups: [] });
+      else if (tours.at(-1)?.groups.push(node) === undefined)
+        throw locatedError(page, node, '<Steps /> needs a <Trace /> above it');
+    });
+    const load = (tag: Tag, name: string): Promise<TourTrace> =>
+      loadTrace(attribute(tag, name)).catch((error: Error) => {
+        throw locatedError(page, tag, error.message);
       });
-      const [trace] = traces as [TourTrace];
-      if (groups.length > 0 && traces.length > 1) throw locatedError(page, head, '<Steps /> need a single scenario');
-      replacements.set(head, groups.length > 0 ? [header(trace)] : traces.flatMap(wholePlayer));
+    const blocks = tree.children;
+    for (const tag of singles) {
+      const trace = await load(tag, 'tour');
+      blocks[blocks.indexOf(tag)] = atLocation(page, tag, () => singleStep(trace, tag, page));
+    }
+    for (const { head, groups } of tours) {
+      const trace = await load(head, 'scenarios');
+      if (groups.length === 0) throw locatedError(page, head, '<Trace /> needs <Steps /> below it');
+      const [start, end] = [blocks.indexOf(head), blocks.indexOf(groups.at(-1) as Tag) + 1];
       let from = 0;
       for (const group of groups) {
         const to = atLocation(page, group, () => endOf(group, trace, from, group === groups.at(-1)));
-        replacements.set(group, stepElements(trace, from, to, false));
+        blocks[blocks.indexOf(group)] = stepList(trace, from, to);
         from = to;
       }
+      blocks.splice(start, end - start, tour(trace, blocks.slice(start + 1, end)), ...questionOf(trace));
     }
-    tree.children = tree.children.flatMap((node) => replacements.get(node) ?? node);
+    if (singles.length > 0) blocks.push(importOf('Step'));
+    if (tours.length > 0) blocks.push(...['Trace', 'Steps', 'Question'].map(importOf));
   };
+}
+
+/** MDX compiles the syntax tree, and ignores the text. */
+function importOf(name: string): RootContent {
+  const declaration = {
+    type: 'ImportDeclaration',
+    specifiers: [{ type: 'ImportDefaultSpecifier', local: { type: 'Identifier', name } }],
+    source: { type: 'Literal', value: `@site/src/components/trace/${name}` },
+  };
+  const estree = { type: 'Program', sourceType: 'module', body: [declaration] };
+  return { type: 'mdxjsEsm', value: '', data: { estree } } as RootContent;
 }
 
 /** @returns the index after the group's last step, and after the details that follow it */
@@ -60,12 +89,8 @@ function endOf(group: Tag, { name, steps }: TourTrace, from: number, isLast: boo
   return end;
 }
 
-const wholePlayer = (trace: TourTrace): RootContent[] => [
-  header(trace),
-  ...stepElements(trace, 0, trace.steps.length, true),
-];
-
-function header({ name, title, setting, versions, steps }: TourTrace): RootContent {
+/** It contains everything up to the last step, which is how long its map stays in view. */
+function tour({ name, title, setting, versions, steps }: TourTrace, blocks: RootContent[]): RootContent {
   // A recording lists Curator's version even if Curator did not run.
   const classes = steps.flatMap(({ apache }) => apache?.stack.map(({ className }) => className) ?? []);
   const releases = Object.entries(versions)
@@ -73,24 +98,64 @@ function header({ name, title, setting, versions, steps }: TourTrace): RootConte
     .map((release) => release.join(' '))
     .join(' and ');
   const data: TraceData = { name, title, setting, releases, layout: layOut(steps) };
-  return element('trace-header', { 'data-trace': JSON.stringify(data) });
+  return element('Trace', { 'data-trace': JSON.stringify(data) }, blocks);
 }
 
-/** The debugger's question follows the last step. */
-function stepElements({ name, steps }: TourTrace, from: number, to: number, isCompact: boolean): RootContent[] {
+function stepList({ name, steps }: TourTrace, from: number, to: number): RootContent {
   const data: StepsData = {
     name,
-    isCompact,
-    steps: steps.slice(from, to).map(textOf),
+    steps: mergeRepeats(steps.slice(from, to)),
     previous: steps[from - 1]?.number ?? null,
     count: steps.filter(({ isDetail }) => !isDetail).length,
   };
-  const list = element('trace-steps', { 'data-steps': JSON.stringify(data) });
+  return element('Steps', { 'data-steps': JSON.stringify(data) });
+}
+
+function questionOf({ name, steps }: TourTrace): RootContent[] {
   const { on = '', apache, question } = steps.find((step) => step.question) ?? {};
-  if (to < steps.length || !apache || !question) return [list];
+  if (!apache || !question) return [];
   const [{ className, line }] = apache.stack;
-  const asked: QuestionData = { ...question, name, on, breakpoint: `${className}:${line}` };
-  return [list, element('trace-question', { 'data-question': JSON.stringify(asked) })];
+  const data: QuestionData = { ...question, name, on, breakpoint: `${className}:${line}` };
+  return [element('Question', { 'data-question': JSON.stringify(data) })];
+}
+
+function singleStep({ name, chapterFolder, steps }: TourTrace, tag: Tag, page: VFile): RootContent {
+  const number = attribute(tag, 'number');
+  const step = steps.find((each) => each.number === number);
+  if (step === undefined)
+    throw new Error(
+      `${name} has no step "${number}"; number must be one of ${steps.map((each) => each.number).join(', ')}`,
+    );
+  const url = `${chapterUrl(chapterFolder)}/tour/#${stepAnchor(name, number)}`;
+  const data: StepData = { name, step: textOf(step), url };
+  // A lesson's prose discusses our method, so a printed page needs it too. remark-snippets.ts fills this fence.
+  const meta =
+    step.ours && `file=${relative(dirname(page.path), join(project, step.ours.path))} symbol=${step.ours.symbol}`;
+  const listing: RootContent = { type: 'code', lang: 'ts', meta, value: '', position: tag.position };
+  return element('Step', { 'data-step': JSON.stringify(data) }, meta === null ? [] : [listing]);
+}
+
+/** Consecutive steps that differ only in their processes and captions become one item. */
+function mergeRepeats(steps: readonly TourStep[]): StepText[] {
+  const shownOf = ({ apache, apacheListing, ourListing, difference }: TourStep): unknown => [
+    apacheListing,
+    ourListing,
+    difference,
+    apache?.thread,
+    { ...apache?.via, sentAt: 0 },
+  ];
+  const runs: [TourStep, ...TourStep[]][] = [];
+  for (const step of steps) {
+    const run = runs.at(-1);
+    if (run && isDeepStrictEqual(shownOf(run[0]), shownOf(step))) run.push(step);
+    else runs.push([step]);
+  }
+  return runs.map((run) => ({
+    ...textOf(run[0]),
+    numbers: [run[0].number, ...run.slice(1).map(({ number }) => number)],
+    on: new Intl.ListFormat('en').format(new Set(run.map(({ on }) => on))),
+    caption: run.map(({ caption }) => caption).join(' '),
+  }));
 }
 
 function textOf(step: TourStep): StepText {
@@ -98,7 +163,7 @@ function textOf(step: TourStep): StepText {
   const notesOf = (listing: TourStep['ourListing']): string[] =>
     listing?.marks.flatMap(({ from, note }) => (note === null ? [] : `Line ${from}: ${note}`)) ?? [];
   return {
-    number,
+    numbers: [number],
     on,
     caption,
     difference,

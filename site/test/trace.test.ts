@@ -11,10 +11,11 @@ import { HOW_TO_GET_JAVA } from '../src/components/apache/format';
 import { HIDE_ANSWERS_KEY } from '../src/hide-answers';
 import { accessibilityProblems, describeSite, pageReady } from './browser.js';
 
-const PAGE = '/chapters/17-leader/';
+const LESSON = '/chapters/17-leader/';
+const PAGE = `${LESSON}tour/`;
 const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 375, height: 667 };
-const OTHER_CONTENT = ['.markdown > :not([data-steps], [data-trace])'];
+const OTHER_CONTENT = ['.markdown > :not([data-tour], [data-step])'];
 
 const { steps } = loadTrace('write');
 const commit = steps.find(({ apache }) => apache?.stack[0].name === 'Leader.tryToCommit');
@@ -22,14 +23,101 @@ const COMMIT_ID = `#write-${commit?.number}`;
 /** Where these peers are, the build had Maven. */
 const hasJava = peersAreRequired() || peers.curator.isInstalled();
 
+const read = (file: string): string => readFileSync(join(testBuildDirectory, file), 'utf8');
 const stopIn = (step: Locator, side: string): Locator => step.locator(`[data-side="${side}"] [aria-current]`);
 const dialogOf = (page: Page): Locator => page.getByRole('dialog');
+const mapOf = (page: Page, name: string): Locator => page.locator(`[data-map="${name}"]`);
+const currentIn = (map: Locator): Promise<string[]> => map.locator('[aria-current] text').allTextContents();
+const boxOf = (element: Locator): Promise<DOMRect> => element.evaluate((each) => each.getBoundingClientRect().toJSON());
+const requestsOf = (page: Page): Promise<string[]> =>
+  page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
+const codeRequestsOf = async (page: Page): Promise<string[]> =>
+  (await requestsOf(page)).filter((url) => /data\/(apache|traces)\//.test(url));
+
+/** Waits until the map marks exactly these steps. */
+async function waitForCurrent(map: Locator, ...numbers: readonly string[]): Promise<void> {
+  await map.locator(`[aria-current][href$="-${numbers[0]}"]`).waitFor();
+  expect(await currentIn(map)).toEqual(numbers);
+}
+
+describeSite('the map of threads', (site) => {
+  test.each([LAPTOP, PHONE])('stays above the current step, and marks it, at $width pixels', async (viewport) => {
+    await site.visit(`${PAGE}#write-9`, { viewport }, async (page) => {
+      const map = mapOf(page, 'write');
+      const expectAbove = async (...numbers: readonly string[]): Promise<void> => {
+        const step = page.locator(`#write-${numbers[0]}`);
+        await step.locator('[data-side="Apache"]').waitFor();
+        await waitForCurrent(map, ...numbers);
+        const { top, bottom } = await boxOf(map);
+        expect(top).toBe((await boxOf(page.locator('.navbar'))).bottom);
+        expect((await boxOf(step)).top).toBeGreaterThanOrEqual(bottom);
+        expect((await boxOf(step)).top).toBeLessThan(viewport.height / 3);
+      };
+      await expectAbove('8', '9');
+      expect(await page.locator('#write-8').textContent()).toMatch(/^8–9The follower .* The other .*zoo1 and zoo2/);
+      await page.keyboard.press('ArrowRight');
+      await expectAbove('10');
+      await map.locator('[href="#write-18"]').click();
+      await expectAbove('18');
+      await page.locator('#write-4').evaluate((step) => step.scrollIntoView());
+      await expectAbove('4');
+    });
+  });
+
+  test('is that of the tour in view', async () => {
+    await site.visit('/chapters/16-leader-follower-sync/tour/#trunc-3', { viewport: LAPTOP }, async (page) => {
+      await waitForCurrent(mapOf(page, 'trunc'), '3');
+      expect((await boxOf(mapOf(page, 'diff'))).bottom).toBeLessThan(0);
+      expect((await boxOf(mapOf(page, 'trunc'))).top).toBeGreaterThan(0);
+      expect((await boxOf(mapOf(page, 'snap'))).top).toBeGreaterThan(LAPTOP.height);
+    });
+  });
+});
+
+describeSite('a lesson', (site) => {
+  test("downloads a step's code when it is in view, and links to the tour", async () => {
+    await site.visit(LESSON, { viewport: PHONE }, async (page) => {
+      const step = page.locator('[data-step="write"]');
+      expect(await codeRequestsOf(page)).toEqual([]);
+      expect(await page.locator(COMMIT_ID).count()).toBe(0);
+      await step.scrollIntoViewIfNeeded();
+      await step.getByRole('tab', { name: 'Zoowalk' }).click();
+      await stopIn(step, 'Zoowalk').waitFor();
+      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(PHONE.width);
+      expect(await accessibilityProblems(page, OTHER_CONTENT)).toEqual([]);
+      await step.getByRole('link', { name: 'in the tour' }).click();
+      await page.locator(`${COMMIT_ID}[data-open]`).waitFor();
+    });
+  });
+
+  test("prints a step's notes and our method, and hides the answer there too", async () => {
+    await site.visit(LESSON, {}, async (page) => {
+      const step = page.locator('[data-step="write"]');
+      await page.emulateMedia({ media: 'print' });
+      expect(await step.innerText()).toMatch(/Commits stay in zxid order.*this\.commit\(/s);
+      await page.emulateMedia({ media: null });
+      await page.getByLabel('hide the answers').check();
+      await step.scrollIntoViewIfNeeded();
+      await step.locator('[data-side="Zoowalk"]').getByText('You write this in lab').waitFor();
+      expect(await step.textContent()).not.toContain('this.commit(');
+    });
+  });
+
+  test.each([
+    ['/chapters/05-jute/', false],
+    [LESSON, true],
+  ])('has the scripts of a tour only if it shows a step: %s', async (path, hasStep) => {
+    await site.visit(path, {}, async (page) => {
+      const files = (await requestsOf(page)).flatMap((url) => /assets\/js\/.*/.exec(url) ?? []);
+      expect(files.some((file) => read(file).includes('data-step-in-view'))).toBe(hasStep);
+    });
+  });
+});
 
 describeSite('a tour', (site) => {
   test('has every step in its HTML and in the search index', () => {
-    const read = (file: string): string => readFileSync(join(testBuildDirectory, file), 'utf8');
     const html = read(`${PAGE}index.html`);
-    for (const { number } of steps) expect(html).toMatch(new RegExp(`<li id="?write-${number}\\b`));
+    for (const { number } of steps) expect(html).toMatch(new RegExp(` id="?write-${number}\\b`));
     for (const text of [html, read('search-index.json')]) expect(text).toContain('cannot both commit the proposal');
   });
 
@@ -60,18 +148,18 @@ describeSite('a tour', (site) => {
   });
 
   describe.runIf(hasJava)('with the Java, which needs npm run setup:peers', () => {
-    test('loads it only when it is shown, and fits each step on a laptop, by keyboard', async () => {
+    test('loads it only when it is shown, and shows both stops of each step on a laptop, by keyboard', async () => {
       await site.visit(PAGE, { viewport: LAPTOP }, async (page) => {
-        const requested = await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name));
-        expect(requested.filter((url) => /data\/(apache|traces)\//.test(url))).toEqual([]);
+        expect(await codeRequestsOf(page)).toEqual([]);
         await page.locator('[data-trace] a[href="#write-1"]').press('Enter');
-        for (const { number, apache } of steps) {
+        for (const { number, apache } of steps.filter(({ number }) => number !== '9')) {
           const step = page.locator(`#write-${number}`);
           expect(await stopIn(step, 'Apache').getAttribute('data-line')).toBe(String(apache?.stack[0].line));
-          await stopIn(step, 'Zoowalk').waitFor();
-          const { x = 0, y = 0, width = 0, height = 0 } = (await step.boundingBox()) ?? {};
-          expect(y + height, `the bottom of step ${number}`).toBeLessThanOrEqual(LAPTOP.height);
-          expect(x + width).toBeLessThanOrEqual(LAPTOP.width);
+          for (const side of ['Apache', 'Zoowalk']) {
+            const { bottom, right } = await boxOf(stopIn(step, side));
+            expect(bottom, `the stop of step ${number} in ${side}`).toBeLessThanOrEqual(LAPTOP.height);
+            expect(right).toBeLessThanOrEqual(LAPTOP.width);
+          }
           const isLastOfGroup = (await step.locator('[data-go="next"]').textContent()) === 'Read on';
           await page.keyboard.press('ArrowRight');
           const next = steps[steps.findIndex((each) => each.number === number) + 1];

@@ -34,7 +34,7 @@ export interface Room {
   readonly rows: number;
 }
 
-/** What fits the screen of a laptop, 1366 by 768 pixels, below a step's caption. */
+/** What fits the screen of a laptop, 1366 by 768 pixels, below the map and a step's caption. */
 export const JAVA_ROOM: Room = { columns: 74, rows: 26 };
 export const OUR_ROOM: Room = { columns: 54, rows: 26 };
 

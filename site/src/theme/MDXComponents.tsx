@@ -9,9 +9,6 @@ import Predict from '@site/src/components/Predict';
 import Snippet from '@site/src/components/Snippet';
 import BookSimulation from '@site/src/components/simulation/BookSimulation';
 import Table from '@site/src/components/Table';
-import TraceHeader from '@site/src/components/trace';
-import Question from '@site/src/components/trace/Question';
-import Steps from '@site/src/components/trace/Steps';
 import RoutePlan from '@site/src/routes/RoutePlan';
 import MDXComponents from '@theme-original/MDXComponents';
 import type { ComponentProps, ReactNode } from 'react';
@@ -67,9 +64,6 @@ export default {
   'fact-id': FactId,
   'glossary-term': GlossaryTerm,
   'chapter-foot': ChapterFooter,
-  'trace-header': TraceHeader,
-  'trace-steps': Steps,
-  'trace-question': Question,
   Predict,
   RoutePlan,
   Simulation: BookSimulation,

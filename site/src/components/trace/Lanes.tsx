@@ -3,59 +3,99 @@ import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import { stepAnchor, type TraceData } from './format';
 import styles from './lanes.module.css';
-import { type Layout, laneY, type Mark, type Point, PROCESS_PADDING, ROW_HEIGHT } from './layout';
+import { heightOf, type Layout, laneY, type Mark, type Point, PROCESS_PADDING, ROW_HEIGHT } from './layout';
 
-export default function Lanes({ name, layout }: Pick<TraceData, 'name' | 'layout'>): ReactNode {
-  const { lanes, width, height, columnWidth, marks, labels } = layout;
-  const tracks = lanes.flatMap(({ process, threads }) => threads.map((thread) => laneY(lanes, process, thread)));
+interface Props extends Pick<TraceData, 'name' | 'layout'> {
+  /** The numbers of the steps to highlight. */
+  readonly current: readonly string[];
+  /** The copy that stays in view is flatter, and has no legend and no names of messages. */
+  readonly isPinned?: boolean;
+}
+
+const MAX_STRETCH = 1.5;
+
+/** The styles decide how tall one of the layout's pixels is. */
+const scaled = (length: number): string => `calc(${length} * var(--unit))`;
+const percent = (part: number, whole: number): string => `${((100 * part) / whole).toFixed(2)}%`;
+
+export default function Lanes(props: Props): ReactNode {
   return (
-    <div className={styles.picture}>
+    <div className={clsx(styles.picture, props.isPinned && styles.flat)}>
       <div className={styles.lanes}>
-        {/* Each step's text tells a screen reader the same. */}
-        <div className={styles.names} style={{ lineHeight: `${ROW_HEIGHT}px` }} aria-hidden="true">
-          {lanes.map(({ process, threads }) => (
-            <div key={process} className={styles.process} style={{ paddingBlock: PROCESS_PADDING }}>
-              {threads.map((thread, row) => (
-                <div key={thread} style={{ height: ROW_HEIGHT }}>
-                  <b>{row === 0 && process}</b>
-                  <span>{thread}</span>
-                </div>
-              ))}
-            </div>
-          ))}
-        </div>
+        <Names {...props} />
         <div className={styles.scroller}>
-          {/* biome-ignore lint/a11y/noSvgWithoutTitle: it is a group of links, which have titles */}
-          <svg width={width} height={height}>
-            <path className={styles.track} d={tracks.map((y) => `M0 ${y}H${width}`).join('')} />
-            <path className={styles.leader} d={labels.map(({ y, step }) => `M${step.x} ${step.y}V${y}`).join('')} />
-            {marks.map((mark) => (
-              <Arrival key={mark.number} {...mark} columnWidth={columnWidth} />
-            ))}
-            {labels.map(({ text, x, y, step }) => (
-              <text key={step.x} className={styles.label} x={x} y={y}>
-                {text}
-              </text>
-            ))}
-            {marks.map(({ number, method, x, y }) => (
-              <a key={number} className={styles.step} href={`#${stepAnchor(name, number)}`}>
-                <title>{`Step ${number}: ${method}`}</title>
-                <circle cx={x} cy={y} r={9.5} />
-                <text x={x} y={y}>
-                  {number}
-                </text>
-              </a>
-            ))}
-          </svg>
+          <Graph {...props} />
         </div>
       </div>
-      <p className={styles.legend} aria-hidden="true">
-        Rows are threads. A small dot is a sender.
-        <span className={styles.call}>same thread</span>
-        <span className={styles.queue}>queue</span>
-        <span className={styles.message}>network</span>
-      </p>
+      {!props.isPinned && (
+        <p className={styles.legend} aria-hidden="true">
+          Rows are threads. A small dot is a sender.
+          <span className={styles.call}>same thread</span>
+          <span className={styles.queue}>queue</span>
+          <span className={styles.message}>network</span>
+        </p>
+      )}
     </div>
+  );
+}
+
+/** Each step's text tells a screen reader the same. */
+function Names({ layout: { lanes, marks }, current }: Props): ReactNode {
+  const currentYs = marks.filter(({ number }) => current.includes(number)).map(({ y }) => y);
+  return (
+    <div className={styles.names} style={{ lineHeight: scaled(ROW_HEIGHT) }} aria-hidden="true">
+      {lanes.map(({ process, threads }) => (
+        <div key={process} className={styles.process} style={{ paddingBlock: scaled(PROCESS_PADDING) }}>
+          <b>{process}</b>
+          <div>
+            {threads.map((thread) => (
+              <div key={thread} className={clsx(currentYs.includes(laneY(lanes, process, thread)) && styles.current)}>
+                {thread}
+              </div>
+            ))}
+          </div>
+        </div>
+      ))}
+    </div>
+  );
+}
+
+/** The lines stretch with the picture. Circles and text only move, so they keep their shape. */
+function Graph({ name, layout, current, isPinned }: Props): ReactNode {
+  const { lanes, width, columnWidth, marks } = layout;
+  const { height, labels } = isPinned ? { height: heightOf(lanes), labels: [] } : layout;
+  const tracks = lanes.flatMap(({ process, threads }) => threads.map((thread) => laneY(lanes, process, thread)));
+  return (
+    // biome-ignore lint/a11y/noSvgWithoutTitle: it is a group of links, which have titles
+    <svg style={{ height: scaled(height), minWidth: isPinned ? 0 : width, maxWidth: MAX_STRETCH * width }}>
+      <svg viewBox={`0 0 ${width} ${height}`} preserveAspectRatio="none" aria-hidden="true">
+        <path className={styles.track} d={tracks.map((y) => `M0 ${y}H${width}`).join('')} />
+        <path className={styles.leader} d={labels.map(({ y, step }) => `M${step.x} ${step.y}V${y}`).join('')} />
+        {marks.map((mark) => (
+          <Arrival key={mark.number} {...mark} columnWidth={columnWidth} />
+        ))}
+      </svg>
+      {labels.map(({ text, x, y, step }) => (
+        <text key={step.x} className={styles.label} x={percent(x, width)} y={y}>
+          {text}
+        </text>
+      ))}
+      {marks.map(({ number, method, x, y }) => (
+        <a
+          key={number}
+          className={styles.step}
+          href={`#${stepAnchor(name, number)}`}
+          tabIndex={isPinned ? -1 : undefined}
+          aria-current={current.includes(number) ? 'step' : undefined}
+        >
+          <title>{`Step ${number}: ${method}`}</title>
+          <circle cx={percent(x, width)} cy={percent(y, height)} r={isPinned ? 8 : 9.5} />
+          <text x={percent(x, width)} y={percent(y, height)}>
+            {number}
+          </text>
+        </a>
+      ))}
+    </svg>
   );
 }
 
@@ -64,7 +104,7 @@ function Arrival({ arrival, columnWidth, ...to }: Mark & Pick<Layout, 'columnWid
   return (
     <g className={clsx(styles.arrival, styles[arrival.kind])}>
       <path d={pathOf(arrival, to, columnWidth)} />
-      <circle cx={arrival.from.x} cy={arrival.from.y} r={2} />
+      <path className={styles.sender} d={`M${arrival.from.x} ${arrival.from.y}h0.1`} />
     </g>
   );
 }

@@ -4,7 +4,7 @@ import LongName from '../LongName';
 import predict from '../predict.module.css';
 import type { QuestionData } from './format';
 import Prose from './Prose';
-import styles from './trace.module.css';
+import styles from './question.module.css';
 
 /** The question that the reader answers with a breakpoint. It looks like a prediction question, but takes no guess. */
 export default function Question({ 'data-question': json }: { readonly 'data-question': string }): ReactNode {

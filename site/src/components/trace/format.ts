@@ -19,12 +19,18 @@ export interface StepsData {
   readonly previous: string | null;
   /** The number of the trace's last step. */
   readonly count: number;
-  /** Whether the screen shows only the open step. */
-  readonly isCompact: boolean;
+}
+
+export interface StepData {
+  readonly name: string;
+  readonly step: StepText;
+  /** The step's address on the tour's page. */
+  readonly url: string;
 }
 
 export interface StepText {
-  readonly number: string;
+  /** Several, if consecutive steps show the same code, values and notes. */
+  readonly numbers: readonly [string, ...string[]];
   readonly on: string;
   readonly thread: string | null;
   readonly via: Handoff | null;
@@ -47,5 +53,8 @@ export interface QuestionData extends Question {
   readonly breakpoint: string;
   readonly printed: string;
 }
+
+export const labelOf = ({ numbers }: StepText): string =>
+  numbers.length === 1 ? numbers[0] : `${numbers[0]}–${numbers.at(-1)}`;
 
 export const stepAnchor = (trace: string, number: string): string => `${trace}-${number}`;

@@ -49,7 +49,7 @@ export const ZOOWALK_LANE = 'only in Zoowalk';
 export const ROW_HEIGHT = 21;
 /** Above and below the lanes of each process. */
 export const PROCESS_PADDING = 4;
-/** What the text column leaves beside the names of the threads. */
+/** The map stretches on a wider page, and scrolls on a narrower one. */
 const PREFERRED_WIDTH = 540;
 const MIN_COLUMN_WIDTH = 22;
 const MAX_COLUMN_WIDTH = 64;
@@ -73,7 +73,7 @@ export function lanesOf(steps: readonly TraceStep[]): ProcessLanes[] {
   );
 }
 
-function heightOf(lanes: readonly ProcessLanes[]): number {
+export function heightOf(lanes: readonly ProcessLanes[]): number {
   return lanes.flatMap(({ threads }) => threads).length * ROW_HEIGHT + lanes.length * 2 * PROCESS_PADDING;
 }
 
