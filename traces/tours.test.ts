@@ -9,10 +9,10 @@ import { loadScenario, loadTrace, scenarioNames } from './catalog.node.js';
 import { loadTourTrace } from './site-data.node.js';
 
 /** Its tour is of Jute's compiler, which runs when ZooKeeper is built. */
-const BUILD_TIME_TOUR = '05-jute/index.mdx';
+const BUILD_TIME_TOUR = '05-jute/tour.mdx';
 
 const pages = chapterPages().map((path) => ({ path, text: readFileSync(join(chaptersDirectory, path), 'utf8') }));
-const toured = pages.filter(({ path, text }) => path !== BUILD_TIME_TOUR && text.includes('\n## A tour of'));
+const toured = pages.filter(({ path }) => path !== BUILD_TIME_TOUR && path.endsWith('/tour.mdx'));
 
 const scenariosIn = (page: string): string[] => page.match(/(?<=^<Trace scenarios=")[^"]*/gm) ?? [];
 
@@ -38,7 +38,7 @@ test.each(scenarioNames())('the scenario %s is complete', async (name) => {
   // Throws if a function of ours, its call or a marked line is gone.
   const { versions, chapterFolder } = loadTourTrace(name);
   expect(versions).toEqual(Object.fromEntries(PROJECTS.map((project) => [project.name, project.version])));
-  expect(scenariosIn(pages.find(({ path }) => path.startsWith(chapterFolder))?.text ?? '')).toContain(name);
+  expect(scenariosIn(pages.find(({ path }) => path === `${chapterFolder}/tour.mdx`)?.text ?? '')).toContain(name);
   const mainSteps = steps.filter(({ isDetail }) => !isDetail);
   expect(mainSteps.length).toBeLessThanOrEqual(25);
   const differing = steps.filter(
