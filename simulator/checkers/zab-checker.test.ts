@@ -58,6 +58,14 @@ test("a new leader may commit its predecessor's proposal", () => {
   ).toBeUndefined();
 });
 
+test('a leader that a later epoch has overtaken needs all earlier commits, and may add none', () => {
+  const later = [leads(two, 3, at(1, 2)), proposes(two, at(3, 1), at(1, 2)), delivers(two, at(3, 1), at(1, 2))];
+  const overtaken = [...later, leads(three, 2, at(1, 2)), proposes(three, at(2, 1), at(1, 2))];
+  expect(violationOf(...overtaken)).toBeUndefined();
+  expect(violationOf(...overtaken, delivers(three, at(2, 1), at(1, 2)))).toBe('agreement');
+  expect(violationOf(...later, leads(three, 2, at(1, 1)))).toBe('nothing-committed-is-lost');
+});
+
 test.each<[string, string, ZabEvent[]]>([
   ['integrity', 'a transaction that differs from its proposal', [logs(three, at(1, 1), NOTHING, 1)]],
   ['integrity', 'a transaction that was never proposed', [logs(three, at(1, 7), NOTHING)]],

@@ -85,6 +85,7 @@ export class ZabChecker {
       () => `servers ${otherLeader} and ${server} both led in epoch ${epoch}`,
     );
     leaderByEpoch.set(epoch, server);
+    if (this.isOvertaken(epoch, last)) return;
     const uncommitted: LoggedTxn[] = [];
     let zxid = last;
     for (let txn = this.proposals.get(zxid); txn && !history.has(zxid); txn = this.proposals.get(zxid)) {
@@ -101,6 +102,16 @@ export class ZabChecker {
     this.inheritedCount += uncommitted.length;
     // A standalone server assigns the zxids again that it has lost in a crash.
     if (epoch === 0n) for (const lost of this.proposals.keys()) if (lost > last) this.proposals.delete(lost);
+  }
+
+  /**
+   * A leader that stalls after its quorum has synchronized may start to serve when a later epoch has already committed.
+   * It is then like any deposed leader, provided that it has exactly what was committed up to its own epoch.
+   */
+  private isOvertaken(epoch: bigint, last: Zxid): boolean {
+    if (epoch === 0n) return false;
+    const firstLater = [...this.history].find(({ header }) => epochOf(header.zxid) > epoch);
+    return firstLater !== undefined && this.history.previousZxid(firstLater.header.zxid) === last;
   }
 
   /** Only the place of a restore in the order is checked, so a transaction without any effect stands in for it. */
