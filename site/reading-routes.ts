@@ -25,8 +25,8 @@ export const readingRoutes: readonly Route[] = [
     title: 'One week',
     about: "The core chapters at about three hours a day. You follow Apache's server and write the core of Zab.",
     stages: [
-      { title: 'Day 1: the data model and watches', steps: withTours('00', 'lab 00', '01', '02') },
-      { title: 'Day 2: sessions and the client', steps: withTours('09', '11', 'lab 11', '10') },
+      { title: 'Day 1: the data model, watches and sessions', steps: withTours('00', 'lab 00', '01', '02', '09') },
+      { title: 'Day 2: session expiry and the client', steps: withTours('11', 'lab 11', '10') },
       { title: 'Day 3: the request path, and quorums', steps: withTours('07', '12', 'lab 07', '14') },
       { title: 'Day 4: a normal write', steps: withTours('lab 14', '17', 'lab 17') },
       { title: 'Day 5: leader election', steps: withTours('15', 'lab 15') },
