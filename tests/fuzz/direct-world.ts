@@ -20,6 +20,9 @@ import type {
 import { InstantDisk } from '#runtime/instant-disk.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
+/** More microtasks than a log commit takes, even if it creates a file. */
+const MAX_PROMISE_CHAIN = 32;
+
 export interface LogLine {
   readonly level: 'info' | 'warn' | 'error';
   readonly text: string;
@@ -65,7 +68,7 @@ export class DirectWorld implements World {
 
   /** Runs end-of-turn callbacks until none remain. */
   async settle(): Promise<void> {
-    for (let idle = 0; idle < 3; idle++) {
+    for (let idle = 0; idle < MAX_PROMISE_CHAIN; idle++) {
       await null;
       if (this.clock.runTurn()) idle = -1;
     }

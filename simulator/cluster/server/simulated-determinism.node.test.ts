@@ -12,7 +12,7 @@ import { bundleScript } from '#tests/harness/bundle-script.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { chromiumBinary, peers } from '#tests/peers/peers.node.js';
 
-const KINDS = ['crash', 'kill', 'fsync error', 'full disk', 'freeze'] as const;
+const KINDS = ['crash', 'kill', 'fsync error', 'full disk', 'freeze', 'lost connections'] as const;
 const script = KINDS.map((kind, index) => ({ kind, server: 1, atMs: 3000 * (index + 1), forMs: 1500 }));
 const PLAN: EnsemblePlan = {
   ...createEnsemblePlan(7, { participants: 1, observers: 0, clients: 3, script }),
