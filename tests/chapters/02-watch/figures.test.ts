@@ -4,6 +4,7 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { retry } from '#13-curator/retry.js';
 import { SimulatedServer, type ZooKeeper } from '#simulator/cluster/server/simulated-server.js';
 import type { TranscriptEntry } from '#simulator/cluster/server/transcript.js';
+import { storyDisk } from '#simulator/player/story-disk.js';
 import { watchAndReadAgain } from '#simulator/scenarios/02-watch/watch-and-read-again.js';
 import { IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { chapterText } from '#tests/harness/chapter-text.node.js';
@@ -81,6 +82,7 @@ test('the table of which change triggers which watch', async () => {
  */
 function outcome(seed: number, kind: string): Promise<string> {
   const zoo = new SimulatedServer({ seed, network: { ...IDEAL_NETWORK, ...watchAndReadAgain.network } });
+  zoo.wrapDisk = (disk) => storyDisk(disk, () => zoo.server);
   const run = watchAndReadAgain.run({
     zoo,
     choice: () => kind,

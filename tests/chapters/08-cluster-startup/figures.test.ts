@@ -290,5 +290,5 @@ test('zoo2 misconfigured with the myid of zoo1', async () => {
   const { zoo, misconfigured: other } = await run(true);
   expect(other.state).toBe('looking');
   const lines = messagesOf(zoo.member(2)).filter((line) => /^zoo1:\d+ connected to the election port/.test(line));
-  MANUAL.hasFence('or the clone logs this', lines);
+  MANUAL.hasFence('The clone may log this', lines);
 });
