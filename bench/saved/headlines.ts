@@ -1,7 +1,8 @@
 /** The figures in the project's README.md: a few headline results, and every result in which Zoowalk is slower. */
 import { isLevel } from '../report/statistics.js';
 import type { PageRun } from '../results.js';
-import { formatMachine, formatValue, TRIAL_NOTE } from './format.js';
+import { describeRun } from './describe-run.js';
+import { formatValue } from './format.js';
 import { type Measurement, measurementsOf } from './measurements.js';
 import { APACHE } from './metrics.js';
 import { formatComparison, formatMarkdownTable, sectionOf, titleOf } from './readme-tables.js';
@@ -26,7 +27,7 @@ export function formatHeadlines(run: PageRun): string {
     return [linkTo(measurement, title(measurement.name)), ...values, formatComparison(apache.comparison)];
   });
   const table = formatMarkdownTable(['Measurement', 'Zoowalk', APACHE, 'Ratio (99% confidence interval)'], rows);
-  return `Measured on ${formatMachine(run)}.${run.isTrial ? ` ${TRIAL_NOTE}` : ''}\n\n${table}`;
+  return `${describeRun(run)}\n\n${table}`;
 }
 
 export function formatSlowerOperations(measurements: readonly Measurement[]): string {
