@@ -23,11 +23,15 @@ export async function checkDiskError(attempt: SimulatedAttempt): Promise<void> {
   const { faults } = pair.simulation.machine('learner').disk;
   let fsyncsBeforeFailure = attempt.seed % MAX_FSYNCS;
   let acksBeforeFailure: number | null = null;
+  let previousPath = '';
   if (fsyncsBeforeFailure === 0) faults.failSyncs = 1;
   pair.simulation.onEvent((event) => {
     if (event.kind !== 'sync') return;
     if (--fsyncsBeforeFailure === 0) faults.failSyncs = 1;
-    if (event.error === null) return;
+    // The database does without its copy of the discarded transactions if the fsync of that file or its directory fails.
+    const isForCopy = [event.path, previousPath].some((path) => path.includes('/discarded.'));
+    previousPath = event.path;
+    if (event.error === null || isForCopy) return;
     acksBeforeFailure = pair.learner.packetsSent;
     attempt.record(`the fsync of ${event.path} fails`);
     if (event.path.includes('currentEpoch')) reach(DISK_ERROR_SITUATIONS.epoch);
