@@ -7,6 +7,7 @@
  */
 import type { Disk, DiskFile } from '#00-introduction/world.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
+import { withOverrides } from '#simulator/cluster/ensemble/with-overrides.js';
 
 const LOG_FILE = /\/log\.[0-9a-f]+$/;
 /** For how many commits a read or a pipelined request lets the disk take time. */
@@ -16,7 +17,7 @@ const TIMED_COMMITS = 16;
 export function storyDisk(disk: Disk, currentServer: () => ZooKeeperServer | null): Disk {
   const isNextCommitTimed = commitTimer(currentServer);
   let isLinkingLog = false;
-  return overriding(disk, {
+  return withOverrides(disk, {
     openAsync(path, mode) {
       if (mode !== 'create' || !LOG_FILE.test(path)) return disk.openAsync(path, mode);
       isLinkingLog = true;
@@ -47,7 +48,7 @@ function commitTimer(currentServer: () => ZooKeeperServer | null): () => boolean
 
 function logFile(file: DiskFile, isNextCommitTimed: () => boolean): DiskFile {
   let isTimed = false;
-  return overriding(file, {
+  return withOverrides(file, {
     async write(bytes, positionBytes) {
       const isPreallocation = bytes.every((byte) => byte === 0);
       if (isPreallocation && isTimed) return file.write(bytes, positionBytes);
@@ -55,11 +56,8 @@ function logFile(file: DiskFile, isNextCommitTimed: () => boolean): DiskFile {
       file.writeNow(bytes, positionBytes);
     },
     sync: () => (isTimed ? file.sync() : instantly(() => file.syncNow())),
-    close: () => file.close(),
   });
 }
 
 /** Runs after the caller's own statements, but before simulated time advances. */
 const instantly = <T>(action: () => T): Promise<T> => Promise.resolve().then(action);
-
-const overriding = <T extends object>(base: T, methods: Partial<T>): T => Object.assign(Object.create(base), methods);
