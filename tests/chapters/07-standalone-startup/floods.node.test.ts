@@ -133,10 +133,13 @@ describe('long watched paths cost only a connection, and not the server', () => 
     using first = await openSession(server.port);
     using second = await openSession(server.port);
     const check = await startWellBehaved(client, server.port, 'standalone');
-    const watchUntilClosed = async (): Promise<void> => {
-      for (let i = 0; ; i++) await watch(`/${i}`.padEnd(88_000, 'x'), first, second);
-    };
-    await expect(watchUntilClosed()).rejects.toThrow();
+    const isWatched = (index: number): Promise<boolean> =>
+      watch(`/${index}`.padEnd(88_000, 'x'), first, second).then(
+        () => true,
+        () => false,
+      );
+    // The checks also keep the client's session alive, however long a busy machine takes to fill the budget.
+    for (let i = 0; await isWatched(i); i++) await check();
     await eventually('the server logs why', () => /memory budget|heap limit/.test(server.logText()));
     expect(server.logText(), 'the heap ran out before the budget').not.toContain('heap limit');
     await check();
