@@ -137,6 +137,13 @@ test('a link repeats any run, however its time was divided', async () => {
   );
 });
 
+test('a released link to a standalone server keeps its timing, which decides its races', async () => {
+  const link = readPlaygroundLink('?servers=1&do=0+type+w1+create+/a&do=500+type+w2+create+/b');
+  const playground = await Playground.open(link);
+  const call = playground.view().shells[1]?.lines.find(({ text }) => text === 'create /b')?.call as CommandCall;
+  expect(playground.packetsOf(call).map(({ arrivedMs }) => arrivedMs?.toFixed(3))).toEqual(['1.682', '2.562']);
+});
+
 test('a run ends at its limit of actions, with a bounded transcript', async () => {
   const actions = Array(1100).fill({ ...parseAction('type w1 version'), atMs: 0 });
   const view = (await Playground.open({ servers: 1, actions, atMs: MAX_RUN_MS })).view();

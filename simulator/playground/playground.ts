@@ -15,6 +15,7 @@ import {
 import { isPing, Transcript } from '#simulator/cluster/server/transcript.js';
 import { type EnsembleEntry, memberFrame } from '#simulator/player/ensemble-run.js';
 import type { BaseFrame } from '#simulator/player/stepped-run.js';
+import { storyDisk } from '#simulator/player/story-disk.js';
 import { type Lane, memberLane } from '#simulator/player/views/lanes.js';
 import { type ServerView, ServerViewer } from '#simulator/player/views/server-view.js';
 import {
@@ -89,7 +90,8 @@ export class Playground {
   private constructor(servers: number) {
     const server = { enforceQuota: true, extendedTypesEnabled: true };
     this.zoo = new SimulatedEnsemble({ seed: SEED, participants: servers, isStandalone: servers === 1, server });
-    const { simulation } = this.zoo;
+    const { simulation, members } = this.zoo;
+    for (const member of members) member.wrapDisk = (disk) => storyDisk(disk, () => member.server);
     const addresses = serverNames(servers).map((name) => `${name}:${CLIENT_PORT}`);
     this.terminals = SHELLS.map(
       (name, index) => new Terminal(simulation.machine(name), addresses, addresses[index % servers] as string),

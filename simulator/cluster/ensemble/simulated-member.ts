@@ -1,5 +1,5 @@
 /** One server of a simulated ensemble: its machine and its process. */
-import type { World } from '#00-introduction/world.js';
+import type { Disk, World } from '#00-introduction/world.js';
 import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
@@ -36,6 +36,8 @@ export class SimulatedMember {
   readonly startListeners: ((database: Database) => void)[] = [];
   /** Null if none is running. */
   process: ServerProcess | null = null;
+  /** Gives each standalone server that starts its view of the machine's disk. */
+  wrapDisk: (disk: Disk) => Disk = (disk) => disk;
   private readonly simulation: Simulation;
   private readonly options: MemberOptions;
   private stopReason: Error | null = null;
@@ -112,7 +114,8 @@ export class SimulatedMember {
   private createProcess(world: World): ServerProcess {
     const { roles = createServerRoles, isStandalone } = this.options;
     const words = createFourLetterWords();
-    if (isStandalone) return new StandaloneServer(world, this.configuration.server, { words });
+    if (isStandalone)
+      return new StandaloneServer({ ...world, disk: this.wrapDisk(world.disk) }, this.configuration.server, { words });
     return new QuorumPeer(world, this.loadConfiguration(world), {
       words,
       ...instrumentPeer(roles, (event) => {
