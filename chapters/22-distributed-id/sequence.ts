@@ -84,6 +84,7 @@ const withContainerWarning = (client: ZooKeeper): ZooKeeper =>
       return node;
     },
     ensurePath: async (path) => {
+      if (await client.exists(path)) return;
       await client.ensurePath(parentOf(path));
       await client.create(path, NO_IDS_RESERVED).catch((error: unknown) => {
         if (!hasErrorCode(error, ErrorCode.NodeExists)) throw error;
