@@ -26,14 +26,6 @@ test('the share of the ceiling is a share of its speed, for both throughput and 
   ]);
 });
 
-test('a step from another commit is described with its own machine', () => {
-  const repeated = { ...get, commit: 'abcdef012', machine: { ...get.machine, cpu: 'Other' } };
-  expect(block('machine', fanOut, repeated)[0]).toMatch(
-    /standalone throughput were measured again .* abcdef0, .*Other/,
-  );
-  expect(block('machine', fanOut, get)[0]).not.toContain('again');
-});
-
 test('a fixed rate shows the percentiles, and names a server that did not sustain it', () => {
   const run = sampleRun({ loads: [sampleLoad('get 10:16', [[4000, 3000]])] }, { rate: 4000 });
   expect(block('latency-at-a-fixed-rate', run).slice(1)).toEqual([

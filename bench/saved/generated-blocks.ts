@@ -1,6 +1,6 @@
 /** Fills in the parts of a Markdown page between `<!-- results: NAME -->` and `<!-- end of results -->`. */
 import type { PageRun } from '../results.js';
-import { describeRun } from './describe-run.js';
+import { describeRun } from './format.js';
 import { formatHeadlines, formatSlowerOperations } from './headlines.js';
 import { measurementsOf } from './measurements.js';
 import { formatSection, sectionOf } from './readme-tables.js';

@@ -1,8 +1,7 @@
 /** The figures in the project's README.md: a few headline results, and every result in which Zoowalk is slower. */
 import { isLevel } from '../report/statistics.js';
 import type { PageRun } from '../results.js';
-import { describeRun } from './describe-run.js';
-import { formatValue } from './format.js';
+import { formatMachine, formatValue, TRIAL_NOTE } from './format.js';
 import { type Measurement, measurementsOf } from './measurements.js';
 import { APACHE } from './metrics.js';
 import { formatComparison, formatMarkdownTable, sectionOf, titleOf } from './readme-tables.js';
@@ -27,7 +26,7 @@ export function formatHeadlines(run: PageRun): string {
     return [linkTo(measurement, title(measurement.name)), ...values, formatComparison(apache.comparison)];
   });
   const table = formatMarkdownTable(['Measurement', 'Zoowalk', APACHE, 'Ratio (99% confidence interval)'], rows);
-  return `${describeRun(run)}\n\n${table}`;
+  return `Measured on ${formatMachine(run)}.${run.isTrial ? ` ${TRIAL_NOTE}` : ''}\n\n${table}`;
 }
 
 export function formatSlowerOperations(measurements: readonly Measurement[]): string {

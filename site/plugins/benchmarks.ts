@@ -1,5 +1,5 @@
 /** Arranges the published benchmark results as the charts of the benchmarks page, and describes them in words. */
-import { describeRun } from '../../bench/saved/describe-run';
+import { describeRun } from '../../bench/saved/format';
 import { type LoadSetup, type Measurement, measurementsOf } from '../../bench/saved/measurements';
 import { readPageRun } from '../../bench/saved/store.node';
 import { isStandalone } from '../../bench/servers/topology';
