@@ -141,7 +141,7 @@ test('a released link to a standalone server keeps its timing, which decides its
   const link = readPlaygroundLink('?servers=1&do=0+type+w1+create+/a&do=500+type+w2+create+/b');
   const playground = await Playground.open(link);
   const call = playground.view().shells[1]?.lines.find(({ text }) => text === 'create /b')?.call as CommandCall;
-  expect(playground.packetsOf(call).map(({ arrivedMs }) => arrivedMs?.toFixed(3))).toEqual(['1.682', '2.562']);
+  expect(playground.packetsOf(call).map(({ atMs }) => atMs.toFixed(3))).toEqual(['0.033', '1.766']);
 });
 
 test('a run ends at its limit of actions, with a bounded transcript', async () => {
