@@ -1,8 +1,9 @@
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
-import { tmpdir } from 'node:os';
+import { type AddressInfo, Server } from 'node:net';
+import { networkInterfaces, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { fingerprintOf } from './inputs.node.js';
 import { LocalBuild, type LocalStep } from './local-build.node.js';
 import { serveDirectory } from './static-server.node.js';
@@ -183,4 +184,33 @@ test.each([
     get(server.url, { path }, (response) => resolve(response.resume().statusCode)),
   );
   expect(answer).toBe(status);
+});
+
+describe('on localhost', () => {
+  const hasIpv6 = Object.values(networkInterfaces())
+    .flat()
+    .some((each) => each?.address === '::1');
+  const serve = (port: number) =>
+    serveDirectory(createFolder('index.html'), '/', { host: 'localhost', port, substitute: () => null });
+
+  test.runIf(hasIpv6)('the server listens on both loopback addresses, and on no other', async () => {
+    const listen = vi.spyOn(Server.prototype, 'listen');
+    onTestFinished(() => listen.mockRestore());
+    const server = await serve(0);
+    onTestFinished(() => server.close());
+    const { port } = new URL(server.url);
+    for (const host of ['127.0.0.1', '[::1]']) expect((await fetch(`http://${host}:${port}/`)).status).toBe(200);
+    expect(listen.mock.contexts.map((each) => ((each as Server).address() as AddressInfo).address)).toEqual([
+      '127.0.0.1',
+      '::1',
+    ]);
+  });
+
+  test.runIf(hasIpv6)('a port that is taken on one of them is refused, and stays free on the other', async () => {
+    const other = await serveDirectory(createFolder(), '/', { host: '::1', port: 0, substitute: () => null });
+    const port = Number(new URL(other.url).port);
+    await expect(serve(port)).rejects.toMatchObject({ code: 'EADDRINUSE' });
+    await other.close();
+    await (await serve(port)).close();
+  });
 });

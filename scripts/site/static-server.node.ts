@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { createReadStream } from 'node:fs';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
@@ -23,6 +23,7 @@ export interface Substitute {
 }
 
 export interface ServerOptions {
+  /** `localhost` stands for both loopback addresses. */
   readonly host: string;
   readonly port: number;
   /**
@@ -69,22 +70,41 @@ export async function serveDirectory(
     if (!`${pathname}/`.startsWith(baseUrl)) notFound();
     else serveFile(Object.assign(request, { originalUrl: pathname + search, url: path || '/' }), response, notFound);
   };
-  const server = createServer((request, response) => {
+  const servers = await listen(host, port, (request, response) => {
     try {
       respond(request, response);
     } catch {
       response.writeHead(400, { 'content-type': 'text/plain' }).end('This is not the address of a file.');
     }
   });
-  await once(server.listen(port, host), 'listening');
   return {
-    url: `http://${urlHostOf(host)}:${(server.address() as AddressInfo).port}${basePath}`,
-    close: () =>
-      new Promise((resolve) => {
-        server.closeAllConnections();
-        server.close(() => resolve());
-      }),
+    url: `http://${urlHostOf(host)}:${portOf(servers[0])}${basePath}`,
+    close: async () => void (await Promise.all(servers.map(close))),
   };
+}
+
+/** Node.js would take only the first address of `localhost`, and a browser or a port forwarder may use the other. */
+async function listen(host: string, port: number, listener: RequestListener): Promise<[Server, ...Server[]]> {
+  const first = createServer(listener);
+  await once(first.listen(port, host === 'localhost' ? '127.0.0.1' : host), 'listening');
+  if (host !== 'localhost') return [first];
+  const second = createServer(listener);
+  try {
+    await once(second.listen(portOf(first), '::1'), 'listening');
+    return [first, second];
+  } catch (error) {
+    // Any other error means that the machine has no IPv6.
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') return [first];
+    await close(first);
+    throw error;
+  }
+}
+
+const portOf = (server: Server): number => (server.address() as AddressInfo).port;
+
+function close(server: Server): Promise<void> {
+  server.closeAllConnections();
+  return new Promise((resolve) => server.close(() => resolve()));
 }
 
 function urlHostOf(host: string): string {
