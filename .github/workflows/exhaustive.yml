@@ -18,7 +18,7 @@ jobs:
     runs-on: ubuntu-latest
     # Maven, the JDK and the peers that are not written in Java come from Debian's packages.
     container:
-      image: node:20-bookworm
+      image: node:lts-bookworm
       options: --init
     timeout-minutes: 240
     env:

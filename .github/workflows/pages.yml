@@ -28,7 +28,7 @@ jobs:
         uses: actions/configure-pages@v6
       - uses: actions/setup-node@v5
         with:
-          node-version: '20'
+          node-version: lts/*
           cache: npm
           cache-dependency-path: |
             package-lock.json
@@ -49,6 +49,8 @@ jobs:
       - uses: actions/upload-pages-artifact@v5
         with:
           path: site/build
+          # Without a repository URL, the site has source pages such as .devcontainer.
+          include-hidden-files: true
 
   deploy:
     needs: build
