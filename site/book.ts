@@ -10,24 +10,17 @@ export const projectPath = (file: string): string => relative(project, file).rep
 
 export interface Part {
   readonly title: string;
-  /** A one-line summary. */
-  readonly about: string;
   /** The first and last chapter numbers. */
   readonly from: number;
   readonly to: number;
 }
 
 export const parts: readonly Part[] = [
-  { title: 'Foundations', about: 'the runtime, the data tree and the wire protocol', from: 0, to: 6 },
-  {
-    title: 'Server and client',
-    about: 'a standalone server, sessions, and a client that survives failures',
-    from: 7,
-    to: 13,
-  },
-  { title: 'The ensemble', about: 'leader election, replication and data files', from: 14, to: 20 },
-  { title: 'In practice', about: 'recipes and operations', from: 21, to: 27 },
-  { title: 'Theory and storage', about: 'consensus protocols, the storage engine, and successors', from: 28, to: 33 },
+  { title: 'Foundations', from: 0, to: 6 },
+  { title: 'Server and client', from: 7, to: 13 },
+  { title: 'The ensemble', from: 14, to: 20 },
+  { title: 'In practice', from: 21, to: 27 },
+  { title: 'Theory and storage', from: 28, to: 33 },
 ];
 
 export interface ChapterPage {

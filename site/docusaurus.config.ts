@@ -137,13 +137,13 @@ const config: Config = {
         { to: '/stories', label: 'Stories', position: 'left' },
         { type: 'docSidebar', sidebarId: 'labs', label: 'Labs', position: 'left' },
         { to: '/playground', label: 'Playground', position: 'left' },
-        { type: 'docSidebar', sidebarId: 'operations', label: 'Operations', position: 'left' },
-        { type: 'docSidebar', sidebarId: 'api', label: 'API', position: 'left' },
         {
           type: 'dropdown',
           label: 'Reference',
           position: 'left',
           items: [
+            { type: 'docSidebar', sidebarId: 'operations', label: 'Operations' },
+            { type: 'docSidebar', sidebarId: 'api', label: 'API' },
             { type: 'docSidebar', sidebarId: 'facts', label: 'Facts' },
             { to: '/questions', label: 'Common questions' },
             { to: '/operations/messages', label: 'Error messages' },

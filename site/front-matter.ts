@@ -17,6 +17,7 @@ import {
   sitePageUrl,
 } from './book';
 import movedSections from './moved-sections.json';
+import { previewOf } from './src/preview-image';
 import { EVENING, labStep, tourStep } from './src/routes/steps';
 
 type FrontMatter = Readonly<Record<string, unknown>>;
@@ -49,6 +50,7 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
   return {
     ...pageFrontMatter(chapter, path),
     ...paginationOf(path),
+    ...(content.includes('<Trace ') && chapter.tour && { image: previewOf(chapter.tour.url) }),
     ...declared,
     displayed_sidebar: 'book',
     chapter: chapter.number,

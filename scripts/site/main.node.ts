@@ -41,8 +41,8 @@ addCommand('test', 'check types, build under a base path, and run Vitest', async
   await runTests(args);
 });
 addCommand('retest', 'run Vitest again on that build', runTests);
-addCommand('images', "redraw the preview image and the README's picture", async () =>
-  (await import('./images.node.js')).drawImages(siteDirectory),
+addCommand('images', "redraw the preview images and the README's picture from the tests' build", () =>
+  run('tsx', ['generate/images.ts']),
 );
 addCommand('install', "only install the site's packages", async () => {});
 

@@ -4,12 +4,14 @@
  */
 import type { Plugin } from '@docusaurus/types';
 import { routePath } from '../../scripts/site/address.node';
-import { readFacts } from '../../tests/harness/facts.node';
 import { type Chapter, chapters, chapterUrl } from '../book';
+import { loadTrace } from '../generate/traces';
 import { glossary, termId } from '../glossary';
 import { repositoryUrl } from '../repository';
+import type { StepData } from '../src/components/trace/format';
 import { benchmarksData } from './benchmarks';
 import { counterpartRows } from './code-map';
+import { stepDataOf } from './remark-traces';
 import { type StoryCard, storyCards } from './story-pages';
 
 interface ChapterLink {
@@ -29,19 +31,12 @@ export interface GlossaryData {
   readonly chapters: readonly ChapterLink[];
 }
 
-export interface ContentsData {
-  readonly parts: readonly {
-    readonly title: string;
-    readonly about: string;
-    readonly chapters: readonly {
-      readonly number: string;
-      readonly label: string;
-      readonly href: string;
-    }[];
-  }[];
+export interface LandingData {
+  readonly step: StepData;
   readonly stories: readonly StoryCard[];
-  readonly factCount: number;
 }
+
+const LANDING_STORIES = ['two-leaders', 'leader-failover', 'fencing-token'];
 
 export default function referencePages(): Plugin {
   return {
@@ -51,15 +46,15 @@ export default function referencePages(): Plugin {
         const file = await createData(`${path === '/' ? 'start' : path.slice(1)}.json`, JSON.stringify(data));
         addRoute({
           path: routePath(path),
-          component: `@site/src/reference/${component}.tsx`,
+          component: `@site/src/${component}.tsx`,
           modules: { data: file },
           exact: true,
         });
       };
-      await add('/', 'StartPage', contents());
-      await add('/ours-and-apaches', 'OursAndApaches', counterpartRows());
-      await add('/glossary', 'Glossary', { terms: glossaryTerms(), chapters: chapters.map(chapterLink) });
-      await add('/benchmarks', 'Benchmarks', benchmarksData());
+      await add('/', 'landing/StartPage', await landing());
+      await add('/ours-and-apaches', 'reference/OursAndApaches', counterpartRows());
+      await add('/glossary', 'reference/Glossary', { terms: glossaryTerms(), chapters: chapters.map(chapterLink) });
+      await add('/benchmarks', 'reference/Benchmarks', benchmarksData());
       for (const path of ['/api', ...(repositoryUrl === null ? ['/source'] : [])]) {
         addRoute({ path: routePath(path), component: '@site/src/reference/viewer/index.tsx', exact: false });
       }
@@ -67,17 +62,10 @@ export default function referencePages(): Plugin {
   };
 }
 
-function contents(): ContentsData {
+async function landing(): Promise<LandingData> {
   return {
-    parts: [...new Set(chapters.map(({ part }) => part))].map((part) => ({
-      title: part.title,
-      about: part.about,
-      chapters: chapters
-        .filter((chapter) => chapter.part === part)
-        .map(({ number, label, folder }) => ({ number, label, href: chapterUrl(folder) })),
-    })),
-    stories: storyCards(),
-    factCount: readFacts().size,
+    step: stepDataOf(await loadTrace('write'), '14'),
+    stories: storyCards().filter(({ scenario }) => LANDING_STORIES.includes(scenario)),
   };
 }
 

@@ -119,18 +119,21 @@ function questionOf({ name, steps }: TourTrace): RootContent[] {
   return [element('Question', { 'data-question': JSON.stringify(data) })];
 }
 
-function singleStep({ name, chapterFolder, steps }: TourTrace, tag: Tag, page: VFile): RootContent {
-  const number = attribute(tag, 'number');
+export function stepDataOf({ name, chapterFolder, steps }: TourTrace, number: string): StepData {
   const step = steps.find((each) => each.number === number);
   if (step === undefined)
     throw new Error(
       `${name} has no step "${number}"; number must be one of ${steps.map((each) => each.number).join(', ')}`,
     );
-  const url = `${chapterUrl(chapterFolder)}/tour/#${stepAnchor(name, number)}`;
-  const data: StepData = { name, step: textOf(step), url };
+  return { name, step: textOf(step), url: `${chapterUrl(chapterFolder)}/tour/#${stepAnchor(name, number)}` };
+}
+
+function singleStep(trace: TourTrace, tag: Tag, page: VFile): RootContent {
+  const number = attribute(tag, 'number');
+  const data = stepDataOf(trace, number);
+  const ours = trace.steps.find((each) => each.number === number)?.ours;
   // A lesson's prose discusses our method, so a printed page needs it too. remark-snippets.ts fills this fence.
-  const meta =
-    step.ours && `file=${relative(dirname(page.path), join(project, step.ours.path))} symbol=${step.ours.symbol}`;
+  const meta = ours ? `file=${relative(dirname(page.path), join(project, ours.path))} symbol=${ours.symbol}` : null;
   const listing: RootContent = { type: 'code', lang: 'ts', meta, value: '', position: tag.position };
   return element('Step', { 'data-step': JSON.stringify(data) }, meta === null ? [] : [listing]);
 }

@@ -1,11 +1,12 @@
 /** Tests the landing page's ensemble, the stories' pages, and the links that lead to a run. */
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { siteUrl } from '../../scripts/site/address.node.js';
 import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
 import { steadyWrites } from '../../simulator/scenarios/00-introduction/steady-writes.js';
 import { ensembleSubject } from '../../tests/harness/ensemble-stories.js';
+import { chapters } from '../book.js';
 import { FIRST_STEP, SCENARIO, SEED } from '../src/landing/first-step.js';
 import { stories, storyUrl } from '../stories.js';
 import { describeSite, pageReady } from './browser.js';
@@ -158,12 +159,42 @@ describeSite('the landing page', (site) => {
     });
   });
 
-  test('has a preview image of 1200 by 630 pixels for shared links', async () => {
-    await site.visit('/', {}, async (page) => {
-      expect(await metaOf(page, 'twitter:card')).toBe('summary_large_image');
-      expect(await metaOf(page, 'og:image')).toBe(`${siteUrl}${TEST_BASE_URL}img/preview.png`);
-      const png = readFileSync(`${testBuildDirectory}/img/preview.png`);
-      expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([1200, 630]);
+  test('shows a step of a tour right below the first screen', async () => {
+    await site.visit('/', { viewport: LAPTOP }, async (page) => {
+      const step = page.locator('[data-step="write"]');
+      expect((await step.boundingBox())?.y).toBeLessThan(1.5 * LAPTOP.height);
+      await step.scrollIntoViewIfNeeded();
+      await step.locator('[data-side="Zoowalk"] [aria-current]', { hasText: 'this.commit(oldest)' }).waitFor();
+      expect(await step.locator('[data-side="Apache"]').textContent()).toMatch(/tryToCommit.*zxid = 0x100000003/s);
+      await step.getByRole('link', { name: 'in the tour' }).click();
+      await page.locator('[data-tour="write"] [data-open="14"]').waitFor();
+    });
+  });
+});
+
+test('the landing page, famous bugs, and each story and recorded tour have their own preview image', () => {
+  const htmlOf = (url: string): string => readFileSync(`${testBuildDirectory}${url}/index.html`, 'utf8');
+  const tours = chapters.flatMap(({ tour }) => (tour && htmlOf(tour.url).includes('data-trace=') ? tour.url : []));
+  expect(tours).toContain('/chapters/17-leader/tour');
+  const files = ['', '/famous-bugs', ...stories.map(({ scenario }) => storyUrl(scenario)), ...tours].map((url) => {
+    const image = /og:image"? content="?([^\s">]+)/.exec(htmlOf(url))?.[1] ?? '';
+    const file = image.replace(siteUrl + TEST_BASE_URL, '');
+    expect(existsSync(`${testBuildDirectory}/${file}`), `${image} is missing: run npm run site -- images`).toBe(true);
+    const png = readFileSync(`${testBuildDirectory}/${file}`);
+    expect([png.readUInt32BE(16), png.readUInt32BE(20)]).toEqual([1200, 630]);
+    return file;
+  });
+  const committed = readdirSync(`${testBuildDirectory}/img/previews`).map((name) => `img/previews/${name}`);
+  expect(files.toSorted()).toEqual(['img/preview.png', ...committed].toSorted());
+});
+
+describeSite("the stories' cards", (site) => {
+  test('each has its picture', async () => {
+    await site.visit('/stories/', { viewport: SMALL_PHONE }, async (page) => {
+      for (const { title } of stories) {
+        const picture = page.locator('main li', { hasText: title }).locator('[data-picture]');
+        expect((await picture.boundingBox())?.width).toBeGreaterThan(200);
+      }
     });
   });
 });

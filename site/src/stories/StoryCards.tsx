@@ -1,6 +1,12 @@
+import BrowserOnly from '@docusaurus/BrowserOnly';
 import Link from '@docusaurus/Link';
-import type { ReactNode } from 'react';
+import { type ReactNode, Suspense } from 'react';
 import type { StoryCard } from '../../plugins/story-pages';
+import { STORY_SEED } from '../../stories';
+import Picture from '../components/simulation/story/Picture';
+import type { PrintedStoryProps } from '../components/simulation/story/PrintedStory';
+import { storyFileOf } from '../components/simulation/story/story-file';
+import { useData } from '../use-data';
 import styles from './stories.module.css';
 
 interface Props {
@@ -12,8 +18,13 @@ interface Props {
 export default function StoryCards({ stories, heading: Title }: Props): ReactNode {
   return (
     <ol className={styles.cards}>
-      {stories.map(({ href, title, description, chapter }) => (
+      {stories.map(({ href, scenario, cover, title, description, chapter }) => (
         <li key={href}>
+          <div className={styles.cover} aria-hidden="true">
+            <Suspense>
+              <BrowserOnly>{() => <Cover scenario={scenario} cover={cover} />}</BrowserOnly>
+            </Suspense>
+          </div>
           <Title>
             <Link to={href}>{title}</Link>
           </Title>
@@ -25,4 +36,10 @@ export default function StoryCards({ stories, heading: Title }: Props): ReactNod
       ))}
     </ol>
   );
+}
+
+/** It draws from the download for printing, so the page needs no simulator. */
+function Cover({ scenario, cover }: Pick<StoryCard, 'scenario' | 'cover'>): ReactNode {
+  const story = useData<PrintedStoryProps>(storyFileOf({ scenario, seed: STORY_SEED }));
+  return typeof story === 'string' ? null : <Picture steps={story.steps} index={cover} isStill />;
 }

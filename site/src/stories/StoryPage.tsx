@@ -1,9 +1,11 @@
 import Link from '@docusaurus/Link';
+import { PageMetadata } from '@docusaurus/theme-common';
 import Layout from '@theme/Layout';
 import PaginatorNavLink from '@theme/PaginatorNavLink';
 import type { ReactNode } from 'react';
 import type { StoryPageData } from '../../plugins/story-pages';
 import BookSimulation from '../components/simulation/BookSimulation';
+import { previewOf } from '../preview-image';
 import styles from './stories.module.css';
 
 export default function StoryPage({ data }: { readonly data: StoryPageData }): ReactNode {
@@ -11,6 +13,7 @@ export default function StoryPage({ data }: { readonly data: StoryPageData }): R
   const { scenario, title, description, chapter } = story;
   return (
     <Layout title={title} description={description}>
+      <PageMetadata image={previewOf(story.href)} />
       <main className={styles.story}>
         <h1>{title}</h1>
         <BookSimulation scenario={scenario} seed={seed} {...(flag && { [flag]: true })} />
@@ -18,8 +21,8 @@ export default function StoryPage({ data }: { readonly data: StoryPageData }): R
           <Link to={chapter.href}>
             Chapter {chapter.number}, {chapter.label}
           </Link>
-          , explains this story and the code behind it. <Link to="/famous-bugs">Famous bugs</Link> has five more
-          stories, from Apache ZooKeeper's own history.
+          , explains this story and the code behind it. <Link to="/famous-bugs">Famous bugs</Link> has six more stories,
+          from Apache ZooKeeper's own history.
         </p>
         <nav className="pagination-nav" aria-label="Stories">
           {previous && <PaginatorNavLink permalink={previous.href} title={previous.title} subLabel="Previous story" />}
