@@ -47,7 +47,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
   'separate processes and real timeouts': [
     'tests/chapters/{08,09,10,15,16,25}-*/conformance.test.ts',
     'tests/chapters/07-standalone-startup/floods.node.test.ts',
-    'tests/chapters/08-cluster-startup/peer-process.node.test.ts',
+    'tests/chapters/08-cluster-startup/{peer-process.node,read-only-conformance}.test.ts',
     'tests/chapters/10-client-cnxn/{process-keep-alive,session/state-table}.test.ts',
     'tests/chapters/12-request-processors/audit/slow-log-reader.node.test.ts',
     'tests/chapters/13-curator/nodes/takeover-conformance.test.ts',
