@@ -281,4 +281,19 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
       },
     }),
   },
+  {
+    assumption: "A follower's ACK still counts after its connection has ended.",
+    apache: 'reproduced with 3.9.5',
+    plan: { participants: 3, observers: 0, clients: 1, faults: ['break connections'] },
+    caughtBy: ['acks-count-only-while-connected'],
+    roles: defectiveRoles({
+      createLeader: (member) => {
+        const leader = new ExtendedLeader(member);
+        void leader.broadcastStarted.promise.then(({ server: { proposals } }) => {
+          proposals.removeLearner = () => {};
+        });
+        return leader;
+      },
+    }),
+  },
 ];

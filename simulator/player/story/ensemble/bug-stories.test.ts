@@ -12,6 +12,7 @@ import { quorumWrite } from '#simulator/scenarios/17-leader/quorum-write.js';
 import { committedLogGap } from '#simulator/scenarios/29-zab/bugs/committed-log-gap.js';
 import { earlyAck } from '#simulator/scenarios/29-zab/bugs/early-ack.js';
 import { earlyEpoch } from '#simulator/scenarios/29-zab/bugs/early-epoch.js';
+import { staleAck } from '#simulator/scenarios/29-zab/bugs/stale-ack.js';
 import { staleSync } from '#simulator/scenarios/29-zab/bugs/stale-sync.js';
 import { unappliedProposal } from '#simulator/scenarios/29-zab/bugs/unapplied-proposal.js';
 import { twoLeaders } from '#simulator/scenarios/29-zab/two-leaders.js';
@@ -35,7 +36,8 @@ const CLAIMS = [
       .flatMap(({ logs }) => logs.rows.filter(({ zxid }) => run.labelOf(zxid) === label))
       .some(
         ({ cells }) =>
-          cells.some((cell) => cell?.isCommitted) && cells.filter((cell) => cell && isDurable(cell)).length < 2,
+          cells.some((cell) => cell?.isCommitted) &&
+          cells.filter((cell) => cell && isDurable(cell)).length <= cells.length / 2,
       ),
   ),
   claim(
@@ -114,6 +116,20 @@ const CLAIMS = [
           ),
         ),
   ),
+  claim(
+    /that makes two ACKs|only two disks have the write|two ACKs for two copies|these two had the only copies/,
+    (_, { cells }) => cells('batch=8').filter(isDurable).length === 2,
+  ),
+  claim(
+    /The leader counts (two|three) ACKs/,
+    ([count], { cells }) => cells('batch=8').some(({ isCommitted }) => isCommitted) === (count === 'three'),
+  ),
+  // Only the old ACK lets the leader commit without a new one from zoo1.
+  claim(
+    /zoo5 (keeps|drops) the ACK from the old connection/,
+    ([verb], { run }) => run.actionFrames.length > 0 || (run.calls[0]?.end?.error === null) === (verb === 'keeps'),
+  ),
+  claim(/cut back to the last commit/, (_, { servers, cells }) => !cells('batch=8', servers('zoo1')[0]).some(isKept)),
   claim(/w2 called sync and read (\S+)\./, ([value], { run }) => run.outcome?.endsWith(`${value} after sync`) === true),
 ];
 const checker = new StoryChecker([...ENSEMBLE_CLAIMS, ...CLAIMS]);
@@ -123,6 +139,7 @@ test.each([
   ['early-epoch', earlyEpoch, 'An acknowledged write is gone', 'the server with the write won'],
   ['unapplied-proposal', unappliedProposal, 'compares only the logs', 'zoo1 applied the rest of its log'],
   ['committed-log-gap', committedLogGap, 'no later DIFF will fill the gap', 'its DIFF was complete'],
+  ['stale-ack', staleAck, 'An acknowledged write is gone', 'no promise is broken'],
   ['stale-sync', staleSync, 'does not rule out a stale read', 'does not answer without a quorum'],
 ])(
   '%s ends on the damage or on the fix, and stays true when the reader interferes',

@@ -1,7 +1,7 @@
 /** What the stories of the bug scenarios share. */
 import type { EnsembleFrame, EnsembleRun } from '#simulator/player/ensemble-run.js';
 
-const hasBug = (run: EnsembleRun): boolean => run.choice('servers') !== 'fixed';
+export const hasBug = (run: EnsembleRun): boolean => run.choice('servers') !== 'fixed';
 
 export const lastFrame = (run: EnsembleRun): EnsembleFrame => run.frameAt(run.frames.length - 1);
 

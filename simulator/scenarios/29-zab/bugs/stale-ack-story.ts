@@ -1,0 +1,98 @@
+/** The story of a leader that counts an ACK from a connection that has ended. */
+
+import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
+import { together, withServerCards } from '#simulator/player/story/ensemble/editing.js';
+import { faults } from '#simulator/player/story/ensemble/faults.js';
+import { describeValues, valuesAt } from '#simulator/player/story/ensemble/members.js';
+import { pathOf } from '#simulator/player/story/ensemble/requests.js';
+import { synchronizations } from '#simulator/player/story/ensemble/synchronization.js';
+import { type Moment, only } from '#simulator/player/story/moment.js';
+import type { Row, Scene } from '#simulator/player/story/story.js';
+import type { StoryPlan } from '#simulator/player/story/tell-story.js';
+import { hasBug, introduce, lastFrame, verdict } from '#simulator/scenarios/29-zab/bugs/bug-story.js';
+
+export const staleAckStory: StoryPlan<EnsembleRun> = {
+  question: 'Can two crashes among five servers lose an acknowledged write?',
+  opening: introduce('A write commits once three servers (a quorum) acknowledge (ACK) it. The disk of zoo4 is slow.', {
+    bug: "the leader keeps a follower's ACK when its connection ends.",
+    fix: "Zoowalk's leader drops a follower's ACK when its connection ends.",
+  }),
+  scene,
+  moments(run) {
+    const path = pathOf(run, run.calls[0]);
+    const [first, second] = only(faults(run), 'partition');
+    const copyOf = (name: string) => only(path, 'first-copy', 'ack').find(({ focus }) => focus.includes(name));
+    const [commit] = only(path, 'commit');
+    // Without the ACK of NEWLEADER, which would look like a second ACK of the write.
+    const [truncated] = only(synchronizations(run), 'truncated').map((moment) => ({
+      ...moment,
+      arrows: moment.arrows?.slice(0, 1) ?? [],
+    }));
+    return [
+      ...scripted(run, 'The leader still has a quorum, but every write now needs both zoo1 and the slow zoo4.', first),
+      ...together(run, ...only(path, 'request', 'proposal')),
+      ...scripted(
+        run,
+        "With the leader's own, that makes two ACKs. A commit takes three, so the leader waits for zoo4.",
+        copyOf('zoo5'),
+        copyOf('zoo1'),
+      ),
+      ...reconnection(run),
+      ...scripted(
+        run,
+        'A follower that rejoins is cut back to the last commit. It would log the proposal again, but the partition comes first.',
+        truncated,
+        second,
+      ),
+      ...(commit
+        ? scripted(run, 'The leader counts three ACKs, but only two disks have the write.', copyOf('zoo4'), commit)
+        : scripted(run, 'The leader counts two ACKs for two copies, so it does not commit.', copyOf('zoo4'))),
+      ...only(path, 'result'),
+      ...scripted(
+        run,
+        'Five servers are meant to survive two crashes. But these two had the only copies of batch=8.',
+        only(faults(run), 'crash')[0],
+      ),
+      ...only(path, 'error'),
+    ];
+  },
+  ending(run) {
+    const error = run.calls[0]?.end?.error;
+    const isLost = !error && [...valuesAt(lastFrame(run)).values()].includes('batch=7');
+    return {
+      what: `w1 ${error ? `got ${error}` : 'was told that batch=8 had succeeded'}. Now ${describeValues(lastFrame(run))}.`,
+      why: verdict(run, isLost, {
+        damage:
+          'An acknowledged write is gone: the other three elected a leader without it. An ACK must stop counting when its connection ends.',
+        fix: 'The other three elected a leader without batch=8, but no promise is broken. With two valid ACKs, the old leader never reported success.',
+      }),
+    };
+  },
+};
+
+/** Tells the parts in one step. Its explanation assumes the script's faults, so it yields to those of a reader. */
+function scripted(run: EnsembleRun, why: string, ...parts: (Moment | undefined)[]): Moment[] {
+  const isScripted = parts.every((part) => part && run.actionFrames.every((frame) => frame >= part.frame));
+  // A partition has no code to show.
+  const entryIndex = Math.max(...parts.map((part) => part?.entryIndex ?? -1));
+  return together(run, ...parts).map((moment) => (isScripted ? { ...moment, why, entryIndex } : moment));
+}
+
+function reconnection(run: EnsembleRun): Moment[] {
+  const [report] = only(synchronizations(run), 'diverged');
+  if (report === undefined || run.actionFrames.some((frame) => frame < report.frame)) return [];
+  const what = `zoo1 loses its connection, and reconnects. zoo5 ${hasBug(run) ? 'keeps' : 'drops'} the ACK from the old connection.`;
+  const why = `That is the ${hasBug(run) ? 'bug' : 'fix'}. An ACK stands for a copy on disk, and a follower that rejoins may have to give up its copy.`;
+  return [{ ...report, what, why }];
+}
+
+/** Shows on the leader's card what became of the old ACK. Five cards leave room for two rows each. */
+function scene(run: EnsembleRun, index: number): Scene {
+  const hasReconnected = reconnection(run).some(({ frame }) => frame <= index);
+  const ack: Row = hasBug(run)
+    ? { key: 'ack', text: 'old ACK', note: 'kept', tone: 'bad' }
+    : { key: 'ack', text: 'old ACK', note: 'dropped', tone: 'removed' };
+  return withServerCards(run, index, ({ rows, status }, { id }) => ({
+    rows: [...rows, ...(hasReconnected && id === 5 && status === 'leader, epoch 1' ? [ack] : [])].slice(-2),
+  }));
+}
