@@ -72,6 +72,13 @@ export const stories: readonly StoryEntry[] = [
     chapter: '21-distributed-lock',
     cover: 8,
   },
+  {
+    scenario: 'stale-ack',
+    title: 'The acknowledged write that was lost',
+    description: 'Five servers should survive two crashes. How can a bug in ZooKeeper 3.9.5 lose a write anyway?',
+    chapter: '17-leader',
+    cover: 6,
+  },
 ];
 
 export const storiesUrl: string = '/stories';

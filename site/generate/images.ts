@@ -21,7 +21,7 @@ const MAP = '[data-trace] > figcaption + *';
 
 const previews: readonly Preview[] = [
   { url: '/', file: '/img/preview.png', picture: '[data-picture]' },
-  storyPreview('/famous-bugs', 'early-epoch', 6),
+  storyPreview('/famous-bugs', 'stale-ack', 5),
   ...stories.map(({ scenario, cover }) => storyPreview(storyUrl(scenario), scenario, cover)),
   ...chapters.flatMap(({ tour }) =>
     tour && readProjectFile(tour.file).includes('<Trace ')

@@ -36,7 +36,7 @@ export interface LandingData {
   readonly stories: readonly StoryCard[];
 }
 
-const LANDING_STORIES = ['two-leaders', 'leader-failover', 'fencing-token'];
+const LANDING_STORIES = ['two-leaders', 'fencing-token', 'stale-ack'];
 
 export default function referencePages(): Plugin {
   return {

@@ -13,7 +13,7 @@ export default function StoryIndex({ data }: { readonly data: readonly StoryCard
         <p>
           Each story answers one question in about ten steps. It is told from a run of the book's code in your browser,
           so you can inject a fault at any step and see how the ending changes.{' '}
-          <Link to="/famous-bugs">Famous bugs</Link> has six more, from Apache ZooKeeper's own history.
+          <Link to="/famous-bugs">Famous bugs</Link> has more, from Apache ZooKeeper's own history.
         </p>
         <StoryCards stories={data} heading="h2" />
       </main>

@@ -21,7 +21,7 @@ export default function StoryPage({ data }: { readonly data: StoryPageData }): R
           <Link to={chapter.href}>
             Chapter {chapter.number}, {chapter.label}
           </Link>
-          , explains this story and the code behind it. <Link to="/famous-bugs">Famous bugs</Link> has six more stories,
+          , explains this story and the code behind it. <Link to="/famous-bugs">Famous bugs</Link> has more stories,
           from Apache ZooKeeper's own history.
         </p>
         <nav className="pagination-nav" aria-label="Stories">
