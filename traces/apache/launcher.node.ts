@@ -27,6 +27,7 @@ const INVOKE_MBEANS = fileURLToPath(new URL('./InvokeMBeans.java', import.meta.u
 
 export function apacheLauncher({ properties }: Scenario, { agentOption, record, pause }: Debugger): Launcher {
   return {
+    isApache: true,
     record,
     pause,
     async invokeMBeans(pid, operation) {

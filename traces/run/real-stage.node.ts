@@ -10,10 +10,12 @@ import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js'
 import type { InteractiveProcess } from '#tests/processes/interactive-process.node.js';
 import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 import type { Scenario } from '../scenario.js';
-import type { Client, ClientOptions, RecipeClient, Stage } from './stage.js';
+import { ProxiedLink } from './proxied-link.node.js';
+import type { Client, ClientOptions, Link, RecipeClient, Stage } from './stage.js';
 
 /** Starts the processes of one implementation. */
 export interface Launcher {
+  readonly isApache: boolean;
   startServer(name: string, files: ServerFiles): Promise<ServerProcess>;
   /** @param args those of zkCli.sh */
   startShell(name: string, args: readonly string[]): Promise<InteractiveProcess>;
@@ -85,6 +87,10 @@ export class RealStage implements Stage, AsyncDisposable {
     return new RealStage(scenario, ensemble, launcher, timeoutMs);
   }
 
+  get isApache(): boolean {
+    return this.launcher.isApache;
+  }
+
   get connectString(): string {
     return this.ensemble.connectString;
   }
@@ -132,6 +138,15 @@ export class RealStage implements Stage, AsyncDisposable {
 
   pause(id: number): Promise<void> {
     return this.launcher.pause(nameOf(id));
+  }
+
+  async link(followerId: number, leaderId: number): Promise<Link> {
+    const link = await ProxiedLink.open(this.ensemble.member(leaderId).quorumPort, this);
+    this.running.set(`${nameOf(followerId)}'s link to ${nameOf(leaderId)}`, link);
+    const { portsFor } = this.ensemble;
+    this.ensemble.portsFor = (id, other) =>
+      id === followerId && other.id === leaderId ? [{ ...other, quorumPort: link.port }] : portsFor(id, other);
+    return link;
   }
 
   async connect(id: number, options: ClientOptions = {}): Promise<Client> {

@@ -2,6 +2,9 @@
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 
 export interface Stage {
+  /** For a script that expects different outcomes from the two implementations. */
+  readonly isApache: boolean;
+
   /** Ends the preparation. Everything after this call is traced. */
   record(): Promise<void>;
 
@@ -14,6 +17,8 @@ export interface Stage {
   kill(process: number | string): Promise<void>;
   /** Suspends a server until it is killed. Its connections stay open. */
   pause(id: number): Promise<void>;
+  /** Routes a follower's connections to this leader through a proxy. Call it before the follower starts. */
+  link(followerId: number, leaderId: number): Promise<Link>;
 
   /** Starts the implementation's own shell, and waits until it has a session on the server. */
   connect(id: number, options?: ClientOptions): Promise<Client>;
@@ -31,6 +36,24 @@ export interface Stage {
 
   /** Polls until the condition holds. @param description completes "waiting until" */
   until(description: string, condition: () => boolean | Promise<boolean>): Promise<void>;
+}
+
+/** A follower's connection to its leader. Votes use other connections, and are not affected. */
+export interface Link {
+  /** Holds back what the leader sends, starting with this packet. The connection stays open. */
+  stallAt(packet: PacketHeader): void;
+  /** Waits until either end has sent the packet since the last `disconnect`, even if it is held back. */
+  untilSent(packet: PacketHeader): Promise<void>;
+  /** Ends a stall, and delivers what was held back. */
+  heal(): void;
+  /** Closes the connection, and loses what was held back. The follower can connect again. */
+  disconnect(): void;
+}
+
+export interface PacketHeader {
+  /** A `PacketType`. */
+  readonly type: number;
+  readonly zxid: bigint;
 }
 
 export interface ClientOptions {

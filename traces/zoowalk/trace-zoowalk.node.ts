@@ -61,6 +61,7 @@ function zoowalkLauncher({ properties = {}, steps }: Scenario, program: string, 
     ZOOWALK_TRACE_PAUSE: pauseFileOf(name),
   });
   return {
+    isApache: false,
     record: async () => writeFileSync(log, ''),
     async pause(name) {
       writeFileSync(pauseFileOf(name), '');
