@@ -333,7 +333,7 @@ describeSite('navigation', (site) => {
 
   test("a tour stop links to Apache's source and to ours", async () => {
     await site.visit('/chapters/17-leader/tour', {}, async (page) => {
-      const links = page.locator('[data-steps] > li', { hasText: 'Leader.tryToCommit' }).getByRole('link');
+      const links = page.locator('[data-steps="write"] > li', { hasText: 'Leader.tryToCommit' }).getByRole('link');
       expect(await links.evaluateAll((all) => all.map((link) => link.getAttribute('href')))).toEqual([
         expect.stringMatching(/\/apache\/zookeeper\/blob\/release-3\.9\.5\/.*\/Leader\.java#L\d+$/),
         expect.stringMatching(/\/chapters\/17-leader\/proposals\.ts\/?#L\d+/),

@@ -82,7 +82,7 @@ steps:
       when: { from: '1', zxid: '0x100000003' }
 
   - on: zoo5
-    caption: "`zoo1`'s connection breaks. The leader removes its handler, but keeps its ACK."
+    caption: "`zoo1`'s connection breaks. The leader removes the follower's handler, but keeps counting the ACK."
     apache:
       at: Leader.removeLearnerHandler
       thread: LearnerHandler
@@ -149,8 +149,7 @@ steps:
       show: { unlogged zxid: lastQueued }
       when: { unlogged zxid: '0x100000003' }
       marks:
-        - { at: 668 packetsNotLogged, values: [unlogged zxid], note: 'The proposal waits here. No COMMIT follows it.' }
-        - { at: 819 writePacket, note: 'The leader answers this ACK of NEWLEADER with UPTODATE.' }
+        - { at: 668 packetsNotLogged, values: [unlogged zxid], note: 'Without a COMMIT, it stays in this list.' }
         - { at: 841 logRequest, note: 'Not reached. After UPTODATE, this would log the proposal and close the window.' }
     ours:
       file: 16-leader-follower-sync/synchronization.ts
@@ -208,7 +207,7 @@ steps:
     difference: Zoowalk does not commit the write.
 
   - on: zoo5
-    caption: The client is told that its write has succeeded, which promises that it survives any two crashes.
+    caption: The leader replies with success, which promises the client that the write survives any two crashes.
     apache:
       at: FinalRequestProcessor.processRequest
       calls: ServerCnxn.sendResponse
