@@ -1,6 +1,7 @@
 /** Checks the recordings against the real servers. */
 import { expect, test } from 'vitest';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { proves } from '#tests/harness/proves.js';
 import { isExhaustive } from '#tests/harness/test-seed.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
@@ -20,5 +21,6 @@ describeWithPeers([peers.apacheServer, peers.curator], 'real servers', () => {
     const live = joinTrace(name, scenario, await recordScenario(scenario, { timeoutMs: HANG_TIMEOUT_MS }));
     const placesOf = live.versions.ZooKeeper === recorded.versions.ZooKeeper ? linesOf : methodsOf;
     expect(placesOf(live), `run: npm run trace ${name} -- --save`).toEqual(placesOf(recorded));
+    if (name === 'stale-ack') proves('ZB-38');
   });
 });

@@ -69,4 +69,4 @@ export function citedFacts(text: string, ids: readonly string[]): string[] {
 
 /** The harness's own tests call `proves` with arbitrary IDs. */
 const testFiles = (): string[] =>
-  globSync('{chapters,simulator,tests}/**/*.test.ts', { cwd: project, ignore: 'tests/harness/**' });
+  globSync('{chapters,simulator,tests,traces}/**/*.test.ts', { cwd: project, ignore: 'tests/harness/**' });
