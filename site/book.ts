@@ -139,8 +139,11 @@ export const labs: readonly Lab[] = (pathExists('labs') ? readdirSync(join(proje
   .sort()
   .map((folder) => ({ number: folder.slice(0, 2), folder, page: `labs/${folder}/README.md` }));
 
-/** The first page of the book. */
-export const eveningPage = 'site/one-evening.mdx';
+/** "ZooKeeper in one evening", which opens the book, in the order of reading. */
+export const evening: readonly string[] = [
+  ...['01-timeouts', '02-znodes', '03-sessions', '04-watches', '05-log'],
+  ...['06-quorums', '07-election', '08-epochs', '09-clients', '10-locks'],
+].map((name) => `site/evening/${name}.mdx`);
 
 /** The page on which a reader chooses a route. */
 export const routesPage = 'site/routes.mdx';
@@ -218,7 +221,7 @@ function pathExists(path: string): boolean {
 /** Returns all Markdown pages relative to the project root. */
 export function allPages(): string[] {
   return [
-    eveningPage,
+    ...evening,
     routesPage,
     ...chapters.flatMap(({ pages }) => pages.map(({ file }) => file)),
     ...chapters.flatMap(({ facts }) => (facts === null ? [] : [facts])),

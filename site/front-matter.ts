@@ -7,7 +7,7 @@ import {
   chapterOf,
   chapters,
   chapterUrl,
-  eveningPage,
+  evening,
   labEditorUrl,
   labsPage,
   labUrl,
@@ -18,7 +18,7 @@ import {
 } from './book';
 import movedSections from './moved-sections.json';
 import { previewOf } from './src/preview-image';
-import { EVENING, labStep, tourStep } from './src/routes/steps';
+import { EVENING, EVENING_URL, labStep, tourStep } from './src/routes/steps';
 
 type FrontMatter = Readonly<Record<string, unknown>>;
 
@@ -29,7 +29,7 @@ type FrontMatter = Readonly<Record<string, unknown>>;
 export function frontMatterOf(filePath: string, content: string, declared: FrontMatter): Record<string, unknown> {
   const path = projectPath(filePath);
   const chapter = chapterOf(path);
-  if (path === eveningPage) return { slug: sitePageUrl(path), step: EVENING, ...declared };
+  if (evening.includes(path)) return { ...eveningFrontMatter(path), ...declared };
   if (path.startsWith('site/')) return { slug: sitePageUrl(path), ...declared };
   if (path === labsPage) return { slug: '/labs', sidebar_label: 'How a lab works', ...declared };
   if (path.startsWith('labs/')) {
@@ -56,6 +56,13 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
     chapter: chapter.number,
     part: chapter.part.title,
   };
+}
+
+function eveningFrontMatter(path: string): FrontMatter {
+  const common = { step: EVENING, hide_table_of_contents: true };
+  if (path === evening[0]) return { ...common, slug: EVENING_URL, movedSections: movedSections['one-evening'] };
+  const slug = `${EVENING_URL}/${basename(path, '.mdx').slice('NN-'.length)}`;
+  return { ...common, slug, endsEvening: path === evening.at(-1) };
 }
 
 function pageFrontMatter({ number, folder, label, lesson, tour, deeper }: Chapter, path: string): FrontMatter {

@@ -17,7 +17,7 @@ export const readingRoutes: readonly Route[] = [
   {
     id: 'evening',
     title: 'One evening',
-    about: 'The whole system in ten sections, with stories and a first lab. Nothing to install.',
+    about: 'The whole system in ten short pages, with stories and a first lab. Nothing to install.',
     stages: [{ title: 'The ideas, and a first lab', steps: [EVENING, 'lab 00'] }],
   },
   {

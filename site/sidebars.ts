@@ -3,7 +3,7 @@ import {
   appendices,
   bugsPage,
   chapters,
-  eveningPage,
+  evening,
   guides,
   labs,
   labsPage,
@@ -13,6 +13,7 @@ import {
   routesPage,
   teachersPage,
 } from './book';
+import { EVENING_TITLE } from './src/routes/steps';
 
 const book = parts.map((part) => ({
   type: 'category' as const,
@@ -40,7 +41,12 @@ const api = [
 ];
 
 const sidebars: SidebarsConfig = {
-  book: [pageId(eveningPage), pageId(routesPage), ...book, ...appendices.map(pageId)],
+  book: [
+    { type: 'category', label: EVENING_TITLE, items: evening.map(pageId) },
+    pageId(routesPage),
+    ...book,
+    ...appendices.map(pageId),
+  ],
   labs: [
     { type: 'doc', id: pageId(labsPage), label: 'How a lab works' },
     { type: 'doc', id: pageId(teachersPage) },

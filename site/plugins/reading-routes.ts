@@ -1,9 +1,23 @@
-/** Gives every page the routes through the book, with the title, the time and the prerequisites of each step. */
+/**
+ * Gives every page the routes through the book, with the title, the time and the prerequisites of each step, and adds the
+ * page for printing the evening.
+ */
 import type { Plugin } from '@docusaurus/types';
-import { type Chapter, chapters, eveningPage, type Lab, labs, labUrl, sitePageUrl } from '../book';
+import { routePath } from '../../scripts/site/address.node';
+import { type Chapter, chapters, evening, type Lab, labs, labUrl } from '../book';
 import { readProjectFile } from '../project-file';
 import { readingRoutes } from '../reading-routes';
-import { EVENING, labStep, ROUTES_PLUGIN, type RoutesData, type Step, tourStep } from '../src/routes/steps';
+import {
+  EVENING,
+  EVENING_PRINT_URL,
+  EVENING_TITLE,
+  EVENING_URL,
+  labStep,
+  ROUTES_PLUGIN,
+  type RoutesData,
+  type Step,
+  tourStep,
+} from '../src/routes/steps';
 import { manifestOf } from './lab-editor';
 import { readingMinutes } from './reading-time';
 
@@ -12,19 +26,25 @@ export default function readingRoutesPlugin(): Plugin {
     name: ROUTES_PLUGIN,
     async contentLoaded({ actions }) {
       actions.setGlobalData(await routesData());
+      actions.addRoute({
+        path: routePath(EVENING_PRINT_URL),
+        exact: true,
+        component: '@site/src/routes/WholeEvening.tsx',
+        modules: { pages: evening.map((page) => ({ Page: page.replace(/^site/, '@site') })) },
+      });
     },
   };
 }
 
 export async function routesData(): Promise<RoutesData> {
-  const evening: Step = {
+  const first: Step = {
     id: EVENING,
-    title: 'ZooKeeper in one evening',
-    href: sitePageUrl(eveningPage),
-    minutes: minutesOf(eveningPage),
+    title: EVENING_TITLE,
+    href: EVENING_URL,
+    minutes: minutesOf(...evening),
     prerequisites: [],
   };
-  const steps = [evening, ...chapters.flatMap(stepsOfChapter), ...(await Promise.all(labs.map(stepOfLab)))];
+  const steps = [first, ...chapters.flatMap(stepsOfChapter), ...(await Promise.all(labs.map(stepOfLab)))];
   return { steps, routes: readingRoutes };
 }
 
@@ -55,4 +75,4 @@ async function stepOfLab({ number, folder }: Lab): Promise<Step> {
   };
 }
 
-const minutesOf = (page: string): number => readingMinutes(readProjectFile(page));
+const minutesOf = (...pages: string[]): number => readingMinutes(pages.map(readProjectFile).join(''));

@@ -10,6 +10,7 @@ interface DerivedFrontMatter {
   readonly step?: string;
   /** Whether the page is optional reading after that step, and no step itself. */
   readonly isAfterStep?: boolean;
+  readonly endsEvening?: boolean;
   readonly movedSections?: MovedSections;
 }
 

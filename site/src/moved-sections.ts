@@ -1,5 +1,5 @@
 /**
- * For each former anchor of a lesson, its text's place today: a fragment, or a URL path with a fragment. A `*` stands for
+ * For each former anchor of a page, its text's place today: a fragment, or a URL path with a fragment. A `*` stands for
  * the number of a tour's step.
  */
 export type MovedSections = Readonly<Record<string, string>>;

@@ -1,4 +1,5 @@
 /** Tests that every lesson has a drawn figure, and that the figures are legible on a phone. */
+import { posix } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { expect, test } from 'vitest';
 import { allPages, chapters, project } from '../book.js';
@@ -10,7 +11,7 @@ const MIN_LABEL_PX = 11;
 
 const files = globSync('{chapters/*,site}/figures/*', { cwd: project });
 const figuresOf = (page: string): string[] =>
-  Array.from(readProjectFile(page).matchAll(/<Figure src="(.+?)"/g), ([, src = '']) => page.replace(/[^/]+$/, src));
+  Array.from(readProjectFile(page).matchAll(/<Figure src="(.+?)"/g), ([, src = '']) => posix.join(page, '..', src));
 
 test('every lesson has a figure, and every figure is on a page', () => {
   expect(chapters.filter(({ lesson }) => figuresOf(lesson.file).length === 0).map(({ folder }) => folder)).toEqual([]);

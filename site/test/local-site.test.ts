@@ -26,7 +26,7 @@ describeSite(
   (site) => {
     test('serves the evening, and a search of the whole book, as soon as it prints the address', async () => {
       await site.visit('/one-evening/', {}, async (page) => {
-        expect(await page.locator('h1').textContent()).toBe('ZooKeeper in one evening');
+        expect(await page.locator('h1').textContent()).toBe('Why timeouts alone cannot elect a leader');
         await page.goto(new URL('../search/?q=split+brain', page.url()).href);
         await page.getByRole('link', { name: 'Two rules that allow split brain' }).first().waitFor();
       });

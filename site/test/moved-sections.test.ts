@@ -1,4 +1,4 @@
-/** Tests that links to the headings and steps of released chapters still lead to their text. */
+/** Tests that links to the headings and steps of released chapters and of the evening still lead to their text. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -18,14 +18,14 @@ const released = Object.entries(releasedSections).flatMap(([folder, anchors]) =>
   const moved = movedSections[folder as keyof typeof movedSections];
   const forwarded = Object.keys(moved).filter((anchor) => !anchor.endsWith('*'));
   return [...new Set([...anchors.split(' '), ...forwarded])].map((anchor) => ({
-    page: chapterUrl(folder),
+    page: folder === 'one-evening' ? '/one-evening' : chapterUrl(folder),
     anchor,
     target: movedTo(moved, anchor),
   }));
 });
 const moves = released.flatMap(({ target, ...link }) => (target === null ? [] : { ...link, target }));
 
-describeSite("the chapters' former anchors", (site) => {
+describeSite('former anchors', (site) => {
   test('each released anchor is either in its lesson or forwarded', () => {
     const wrong = released.filter(({ page, anchor, target }) => hasAnchor(page, anchor) === (target !== null));
     expect(wrong, 'add or remove these in site/moved-sections.json').toEqual([]);
@@ -38,6 +38,18 @@ describeSite("the chapters' former anchors", (site) => {
     });
   });
 
+  test('a link to a run of the evening on one page replays at its step', async () => {
+    await site.visit('/one-evening/?run=quorum-write&seed=7&story=2#quorums-and-atomic-broadcast', {}, async (page) => {
+      await page.locator('[data-scenario="quorum-write"]').getByText('3 of 9').waitFor();
+    });
+  });
+
+  test('a link to a section that became a page opens that page', async () => {
+    await site.visit('/one-evening/#watches', {}, async (page) => {
+      await page.getByRole('heading', { level: 1, name: 'Watches' }).waitFor();
+    });
+  });
+
   test('each target exists', () => {
     const broken = moves.filter(({ page, target }) => {
       const [path, anchor = ''] = target.split('#');
@@ -46,22 +58,25 @@ describeSite("the chapters' former anchors", (site) => {
     expect(broken, 'correct these in site/moved-sections.json').toEqual([]);
   });
 
-  test.each(['#', '/operations/', '/chapters/17-leader/deeper/', '/chapters/17-leader/tour/#write-13'])(
-    'a link is forwarded to a target that starts with %s',
-    async (start) => {
-      const move = moves.find(({ target }) => target.startsWith(start) && target.includes('#'));
-      const { page: path, anchor, target } = move as (typeof moves)[number];
-      await site.visit(`${path}/?kept#${anchor}`, {}, async (page) => {
-        const expected = start === '#' ? `${path}/?kept${target}` : target.replace('#', '?kept#');
-        const message = `#${anchor} is not forwarded; see use-moved-sections.ts`;
-        await expect.poll(() => page.url().slice(-expected.length), { message }).toBe(expected);
-        const heading = page.locator(`[id="${target.split('#')[1]}"]`);
-        const isInView = (element: Element): boolean => {
-          const { top } = element.getBoundingClientRect();
-          return top >= 0 && top < innerHeight / 2;
-        };
-        await expect.poll(() => heading.evaluate(isInView)).toBe(true);
-      });
-    },
-  );
+  test.each([
+    '#',
+    '/operations/',
+    '/chapters/17-leader/deeper/',
+    '/chapters/17-leader/tour/#write-13',
+    '/one-evening/locks/',
+  ])('a link is forwarded to a target that starts with %s', async (start) => {
+    const move = moves.find(({ target }) => target.startsWith(start) && target.includes('#'));
+    const { page: path, anchor, target } = move as (typeof moves)[number];
+    await site.visit(`${path}/?kept#${anchor}`, {}, async (page) => {
+      const expected = start === '#' ? `${path}/?kept${target}` : target.replace('#', '?kept#');
+      const message = `#${anchor} is not forwarded; see use-moved-sections.ts`;
+      await expect.poll(() => page.url().slice(-expected.length), { message }).toBe(expected);
+      const heading = page.locator(`[id="${target.split('#')[1]}"]`);
+      const isInView = (element: Element): boolean => {
+        const { top } = element.getBoundingClientRect();
+        return top >= 0 && top < innerHeight / 2;
+      };
+      await expect.poll(() => heading.evaluate(isInView)).toBe(true);
+    });
+  });
 });

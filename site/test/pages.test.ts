@@ -12,6 +12,7 @@ import { accessibilityProblems, describeSite, NARROW, pageReady, revealPredictio
 /** Together they have most of the site's components. */
 const PAGES = [
   '/',
+  '/one-evening',
   '/chapters/29-zab',
   '/api/zoowalk/locks',
   ...(repositoryUrl === null ? ['/source/chapters/06-network-protocol/framing.ts'] : []),
@@ -32,7 +33,7 @@ const FURTHER_PAGES = [
   '/ours-and-apaches',
   '/glossary',
   '/search?q=session',
-  '/one-evening',
+  '/one-evening/locks',
   '/operations/limits',
   '/chapters/21-distributed-lock',
   '/labs',
@@ -228,7 +229,7 @@ describeSite('navigation', (site) => {
       expect(labels.map((label) => label.slice(0, 2))).toEqual(
         Array.from({ length: 34 }, (_, i) => String(i).padStart(2, '0')),
       );
-      expect(await page.locator('.theme-doc-sidebar-item-category-level-1').count()).toBe(5);
+      expect(await page.locator('.theme-doc-sidebar-item-category-level-1', { hasText: /\d\d / }).count()).toBe(5);
       await page.locator('.pagination-nav__link--next').click();
       await page.waitForURL('**/chapters/07-standalone-startup/');
     });

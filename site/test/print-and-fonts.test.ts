@@ -25,6 +25,22 @@ describeSite('a printed page', (site) => {
       expect(await print()).toEqual(unloaded);
     });
   });
+
+  test('of the whole evening has its ten pages, and each of their stories to the end', async () => {
+    await site.visit('/one-evening/watches', {}, async (page) => {
+      await page.getByRole('link', { name: 'Print all' }).click();
+      await page.waitForURL('**/print/');
+      await page.emulateMedia({ media: 'print' });
+      // Each story is a download of its own.
+      const printedEndings = async (): Promise<number> => {
+        await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
+        return page.locator('[data-caption]:visible', { hasText: /^The answer/ }).count();
+      };
+      await expect.poll(printedEndings).toBe(13);
+      expect(await page.locator('h1').count()).toBe(10);
+      await page.emulateMedia({ media: null });
+    });
+  });
 });
 
 // The layout shift itself would depend on whether a word happens to end a line, and so on the page's wording.

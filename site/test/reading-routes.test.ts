@@ -9,6 +9,9 @@ import { describeSite, pageReady } from './browser.js';
 const { steps, routes } = await routesData();
 const stepOf = (id: string) => steps.find((step) => step.id === id) as Step;
 const [, week, depth] = routes as [Route, Route, Route];
+const EVENING_PATHS = ' /znodes /sessions /watches /log /quorums /election /epochs /clients /locks'
+  .split(' ')
+  .map((end) => `/one-evening${end}`);
 
 test.each(routes)('each step of the route $id comes after its prerequisites', (route) => {
   const ids = stepIdsOf(route);
@@ -62,11 +65,44 @@ describeSite('following a route', (site) => {
     await page.waitForURL(`**${path}/`);
   }
 
-  test("the landing page's main link leads to the evening, and that to the routes", async () => {
+  test.each([null, 'evening', 'week'])('with the route %s, Next leads through the evening to lab 00', async (route) => {
     await site.visit('/', {}, async (page) => {
+      if (route !== null) await page.evaluate((id) => localStorage.setItem('zoowalk.route', id), route);
       await page.getByRole('link', { name: 'ZooKeeper in one evening' }).click();
-      await page.getByRole('heading', { level: 1, name: 'ZooKeeper in one evening' }).waitFor();
-      await goOn(page, '/routes');
+      for (const [index, path] of EVENING_PATHS.slice(1).entries()) {
+        await page.getByText(`ZooKeeper in one evening · ${index + 1} of 10`).waitFor();
+        expect(await page.getByLabel('I have finished').count()).toBe(0);
+        await goOn(page, path);
+      }
+      await page.getByLabel('I have finished the evening').check();
+      expect(await page.evaluate(() => localStorage.getItem('zoowalk.finished'))).toBe('evening');
+      await goOn(page, '/labs/00-introduction/editor');
+      await goOn(page, route === 'week' ? '/chapters/01-data-model' : '/routes');
+    });
+  });
+
+  test.each([
+    [{ width: 1366, height: 768 }, 300],
+    [{ width: 375, height: 667 }, 60],
+  ])('at %j, each mark opens a page of the evening with %d px of a picture in view', async (viewport, minPx) => {
+    await site.visit('/one-evening/locks', { viewport }, async (page) => {
+      const progress = page.getByRole('navigation', { name: 'Pages of the evening' });
+      for (const [index, path] of EVENING_PATHS.entries()) {
+        await progress.getByRole('link').nth(index).click();
+        await progress.locator(`[aria-current][href$="${path}/"]`).waitFor();
+        await pageReady(page);
+        const picture = await page.locator('[data-figure], [data-simulation]').first().boundingBox();
+        expect.soft(picture?.y, path).toBeLessThan(viewport.height - minPx);
+      }
+    });
+  });
+
+  test.each(['zoowalk.done', 'zoowalk.finished'])('an evening that was saved in %s is still finished', async (key) => {
+    await site.visit('/one-evening/locks', {}, async (page) => {
+      await page.evaluate((name) => localStorage.setItem(name, 'evening'), key);
+      await page.reload();
+      await page.getByRole('checkbox', { name: 'I have finished the evening', checked: true }).waitFor();
+      expect(await page.locator('.menu__link[data-done]').count()).toBe(10);
     });
   });
 

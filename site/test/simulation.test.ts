@@ -9,7 +9,7 @@ import { scenarios } from '../../simulator/player/server-scenarios.js';
 import { leaderCrash } from '../../simulator/scenarios/29-zab/leader-crash.js';
 import { describeSite, findSimulation, NARROW } from './browser.js';
 
-const EVENING = '/one-evening';
+const ZNODES = '/one-evening/znodes';
 const twoUpdates = scenarios['two-updates'];
 const fivePeers = electionScenarios['five-peers'];
 if (twoUpdates === undefined || fivePeers === undefined) throw new Error('a scenario is missing');
@@ -42,7 +42,7 @@ async function rerun(panel: Locator, action: () => Promise<unknown>): Promise<vo
 describeSite('a standalone simulation in the browser', (site) => {
   test('produces the same run as in Node', async () => {
     const run = expected.server;
-    await site.visit(EVENING, {}, async (page) => {
+    await site.visit(ZNODES, {}, async (page) => {
       const panel = await panelOn(page, 'two-updates');
       await panel.getByRole('button', { name: 'Go to end' }).click();
       expect(await panel.locator('[data-outcome]').textContent()).toBe(run.outcome);
@@ -52,7 +52,7 @@ describeSite('a standalone simulation in the browser', (site) => {
   });
 
   test('plays, pauses, steps and can be scrubbed by keyboard', async () => {
-    await site.visit(EVENING, {}, async (page) => {
+    await site.visit(ZNODES, {}, async (page) => {
       const panel = await panelOn(page, 'two-updates');
       const start = await stepOf(panel);
       // Pause from inside the page: on a slow machine, the run could end before a click from here arrives.
@@ -84,14 +84,14 @@ describeSite('a standalone simulation in the browser', (site) => {
   });
 
   test('changing the seed changes the run', async () => {
-    await site.visit(EVENING, {}, async (page) => {
+    await site.visit(ZNODES, {}, async (page) => {
       const panel = await panelOn(page, 'two-updates');
       await rerun(panel, () => panel.getByLabel('Seed').fill('8'));
     });
   });
 
   test("dropping a message breaks the client's connection", async () => {
-    await site.visit(EVENING, {}, async (page) => {
+    await site.visit(ZNODES, {}, async (page) => {
       const panel = await panelOn(page, 'two-updates');
       const caption = panel.locator('[data-caption]');
       for (let steps = 0; !(await caption.textContent())?.includes('setData'); steps++) {
@@ -105,7 +105,7 @@ describeSite('a standalone simulation in the browser', (site) => {
   });
 
   test('tallies the outcomes of 100 seeds', async () => {
-    await site.visit(EVENING, {}, async (page) => {
+    await site.visit('/one-evening/log', {}, async (page) => {
       const panel = await panelOn(page, 'crash-loses-unsynced-write');
       await rerun(panel, () => panel.getByLabel('forceSync').selectOption('yes'));
       await panel.getByRole('button', { name: 'Run seeds 0 to 99 with forceSync=yes' }).click();

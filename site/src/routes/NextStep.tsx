@@ -3,7 +3,7 @@ import PaginatorNavLink from '@theme/PaginatorNavLink';
 import type { ReactNode } from 'react';
 import RouteStatus from './RouteStatus';
 import styles from './routes.module.css';
-import { formatMinutes, ROUTES_URL } from './steps';
+import { EVENING, formatMinutes, ROUTES_URL } from './steps';
 import { useProgress } from './use-progress';
 
 interface Props {
@@ -17,15 +17,16 @@ interface Props {
 /** The end of a chapter or a lab: lets the reader check it off, and leads on along their route. */
 export default function NextStep({ stepId, isAfterStep = false, fallback }: Props): ReactNode {
   const { chosen, stepsOf, isDone, setDone } = useProgress();
-  const steps = chosen === null ? [] : stepsOf(chosen);
+  // The evening's own links lead back to its ninth page, and on to the lab's editor.
+  const steps = chosen === null || stepId === EVENING ? [] : stepsOf(chosen);
   const index = steps.findIndex(({ id }) => id === stepId);
-  const [previous, next] = [steps[isAfterStep ? index : index - 1], steps[index + 1]];
+  const [previous, next] = index < 0 ? [] : [steps[isAfterStep ? index : index - 1], steps[index + 1]];
   return (
     <div className={styles.next}>
       {!isAfterStep && (
         <label className={styles.choice}>
           <input type="checkbox" checked={isDone(stepId)} onChange={(event) => setDone(stepId, event.target.checked)} />
-          I have finished this {stepId.startsWith('lab') ? 'lab' : 'page'}
+          I have finished {stepId === EVENING ? 'the evening' : stepId.startsWith('lab') ? 'this lab' : 'this page'}
         </label>
       )}
       {chosen === null ? (
@@ -37,7 +38,7 @@ export default function NextStep({ stepId, isAfterStep = false, fallback }: Prop
       ) : (
         <RouteStatus route={chosen} stepId={stepId} />
       )}
-      {index < 0 ? (
+      {index < 0 && fallback ? (
         fallback
       ) : (
         <nav className="pagination-nav" aria-label="Your route">
@@ -45,7 +46,7 @@ export default function NextStep({ stepId, isAfterStep = false, fallback }: Prop
           <PaginatorNavLink
             permalink={next?.href ?? ROUTES_URL}
             title={next?.title ?? 'Choose a route'}
-            subLabel={next ? `Next step (${formatMinutes(next.minutes)})` : 'This route ends here'}
+            subLabel={next ? `Next step (${formatMinutes(next.minutes)})` : index < 0 ? 'Next' : 'This route ends here'}
             isNext
           />
         </nav>

@@ -27,6 +27,9 @@ export interface RoutesData {
 export const ROUTES_PLUGIN: string = 'zoowalk-reading-routes';
 export const ROUTES_URL: string = '/routes';
 export const EVENING: string = 'evening';
+export const EVENING_TITLE: string = 'ZooKeeper in one evening';
+export const EVENING_URL: string = '/one-evening';
+export const EVENING_PRINT_URL: string = `${EVENING_URL}/print`;
 
 export const tourStep = (chapter: string): string => `tour ${chapter}`;
 

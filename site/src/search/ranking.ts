@@ -47,7 +47,7 @@ const URL_WEIGHTS: readonly (readonly [RegExp, number])[] = [
   [/^(api|labs|for-teachers|find-the-bug|routes)\/|\/facts\//, 0.6],
   [/#(lab-\d|review-questions|test-yourself|further-reading|code-in-this-chapter)/, 0.6],
   [/#(a-tour-of|how-zoowalk|summary)/, 0.75],
-  [/^(chapters|one-evening).*#./, 1],
+  [/^chapters.*#.|^one-evening/, 1],
 ];
 const OTHER_URL_WEIGHT = 0.9;
 /** Added to that weight if the query, with or without its weak words, is one of the section's names. */

@@ -27,6 +27,8 @@ export interface PanelProps {
   readonly view?: string;
   /** Shows all actions, and an input in which the reader types client operations. */
   readonly freePlay?: boolean;
+  /** Makes the title a heading of level 2, for a panel that precedes its page's first section. */
+  readonly topLevel?: boolean;
 }
 
 export default function Panel(props: PanelProps): ReactNode {
@@ -69,7 +71,7 @@ function LoadedPanel(props: LoadedProps): ReactNode {
   const panel = useRef<HTMLElement>(null);
   useScrollToLink(panel, link !== null);
   const titleId = useId();
-  const Title = freePlay ? 'h2' : 'h3';
+  const Title = freePlay || props.topLevel ? 'h2' : 'h3';
   // In free play, the last step is the state that the reader has made, and not the answer to a question.
   const shownSteps = useMemo(
     () => (freePlay ? steps.map((step) => (step.kind === 'ending' ? { ...step, kind: 'state' } : step)) : steps),

@@ -1,12 +1,14 @@
 /**
- * Shows the reader's route above a chapter or a lab. A chapter also gets its number, its part and the switch for lab
- * answers, and a lab gets the link to its editor.
+ * Shows the reader's route above a chapter or a lab, and their place in the evening above its pages. A chapter also gets
+ * its number, its part and the switch for lab answers, and a lab gets the link to its editor.
  */
 import Link from '@docusaurus/Link';
 import HideAnswers, { HideAnswersFromNowOn } from '@site/src/components/HideAnswers';
 import { useForwardedRun } from '@site/src/components/simulation/use-forwarded-run';
 import { useDerivedFrontMatter } from '@site/src/derived-front-matter';
+import EveningProgress from '@site/src/routes/EveningProgress';
 import RouteStatus from '@site/src/routes/RouteStatus';
+import { EVENING } from '@site/src/routes/steps';
 import { useProgress } from '@site/src/routes/use-progress';
 import Content from '@theme-original/DocItem/Content';
 import type { ComponentProps, ReactNode } from 'react';
@@ -21,7 +23,7 @@ export default function DocItemContent(props: Props): ReactNode {
   useForwardedRun();
   return (
     <>
-      {step && chosen && <RouteStatus route={chosen} stepId={step} />}
+      {step === EVENING ? <EveningProgress /> : step && chosen && <RouteStatus route={chosen} stepId={step} />}
       {chapter && (
         <div className="chapter-header">
           <p className="eyebrow">

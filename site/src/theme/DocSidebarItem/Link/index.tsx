@@ -13,7 +13,8 @@ export default function DocSidebarItemLink(props: Props): ReactNode {
   useEffect(() => {
     if (isActive) scrollMenuTo(document.querySelector(`[data-entry="${id}"]`) as Element);
   }, [isActive, id]);
-  const path = props.item.href.replace(/\/$/, '');
+  // All pages of the evening are one step.
+  const path = props.item.href.replace(/(?<=\/one-evening)\/.*|\/$/, '');
   const step = steps.find(({ href }) => path.endsWith(href));
   return (
     <Link {...props} activePath={activePath} data-entry={id} data-done={step && isDone(step.id) ? '' : undefined} />
