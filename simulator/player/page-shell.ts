@@ -19,7 +19,7 @@ export const WATCH_STEP = { why: 'A notification does not carry the new data. To
 const UNAVAILABLE = {
   export: 'it writes a file',
   import: 'it reads a file',
-  reconfig: 'it needs further hosts',
+  reconfig: 'its servers do not set reconfigEnabled',
 };
 const UNAVAILABLE_IN_STORY = {
   connect: "a story's clients keep their servers",
