@@ -103,7 +103,7 @@ export const fromElectionEntry = (entry: ElectionEntry): DiagramEntry => {
   }
   const { machine, text } = entry;
   if (entry.kind === 'crash') {
-    return { kind: 'note', atMs, machine, tone: 'crash', power: 'off', text: 'killed' };
+    return { kind: 'note', atMs, machine, tone: 'crash', power: 'off', text: 'loses power' };
   }
   if (entry.kind !== 'server') {
     const tone = entry.kind === 'heal' ? 'machine' : 'crash';

@@ -54,8 +54,8 @@ describeSite('a lab in the browser', (site) => {
           .locator('[data-zxid^="2"]', { hasText: 'setData' })
           .locator('[data-mark]')
           .evaluateAll((cells) => cells.map((cell) => cell.getAttribute('data-mark')));
-      await button(formerLeader, 'Kill process').click();
-      await button(formerLeader, 'Start').waitFor();
+      await button(formerLeader, 'Kill').click();
+      await button(formerLeader, 'Restart').waitFor();
       await panel.locator('[data-stage]').press('End');
       await panel.locator('[data-card="zoo2"]', { hasText: 'leader' }).waitFor();
       await button(panel, /^Packets$/).click();
@@ -64,7 +64,7 @@ describeSite('a lab in the browser', (site) => {
       await page.keyboard.press('Enter');
       await finish('COMMIT');
       expect(await lastRow()).toEqual(['committed', 'committed', 'none']);
-      await button(formerLeader, 'Start').click();
+      await button(formerLeader, 'Restart').click();
       await finish('zoo3 follows 2, serving');
       expect(await lastRow()).toEqual(['committed', 'committed', 'committed']);
     });

@@ -80,7 +80,7 @@ describeSite('the landing page', (site) => {
     [false, /^committed$/],
   ])('shows a write before it is committed only if motion is allowed: %s', async (allowMotion, stages) => {
     await site.visit('/', { allowMotion }, async (page) => {
-      await button(page, allowMotion ? 'Pause' : 'Play').waitFor();
+      await button(page, allowMotion ? 'Stop' : 'Play').waitFor();
       const seen = page.locator('[data-live-ensemble]').evaluate(
         (element) =>
           new Promise<string>((resolve) => {

@@ -55,12 +55,12 @@ describeSite('a standalone simulation in the browser', (site) => {
     await site.visit(ZNODES, {}, async (page) => {
       const panel = await panelOn(page, 'two-updates');
       const start = await stepOf(panel);
-      // Pause from inside the page: on a slow machine, the run could end before a click from here arrives.
+      // Stop from inside the page: on a slow machine, the run could end before a click from here arrives.
       await panel.evaluate((element, step) => {
         const observer = new MutationObserver(() => {
           if (Number(element.querySelector<HTMLInputElement>('[aria-label="Step"]')?.value) < step) return;
           observer.disconnect();
-          [...element.querySelectorAll('button')].find(({ textContent }) => textContent === 'Pause')?.click();
+          [...element.querySelectorAll('button')].find(({ textContent }) => textContent === 'Stop')?.click();
         });
         observer.observe(element, { subtree: true, attributeFilter: ['aria-valuetext'] });
       }, start + 2);
@@ -142,7 +142,7 @@ describeSite('a standalone simulation in the browser', (site) => {
 
       await act(() => panel.getByRole('group', { name: 'server' }).getByRole('button', { name: 'Power off' }).click());
       await tree.getByText('No server is serving').waitFor();
-      await act(() => panel.getByRole('button', { name: 'Restart' }).click());
+      await act(() => panel.getByRole('group', { name: 'server' }).getByRole('button', { name: 'Restart' }).click());
       await tree.getByText('"it is w1"').waitFor();
 
       await line.fill('crate /x');
@@ -178,19 +178,19 @@ describeSite('an election in the browser', (site) => {
       await toEnd();
       await panel.getByText('Inject a fault').click();
       await server(panel, 5).getByRole('button', { name: 'Power off' }).click();
-      await server(panel, 5).getByRole('button', { name: 'Start' }).waitFor();
+      await server(panel, 5).getByRole('button', { name: 'Restart' }).waitFor();
       await toEnd();
       expect(await statusOf(panel, 4)).toBe('leads, synchronized');
-      await server(panel, 4).getByRole('button', { name: 'Isolate' }).click();
+      await server(panel, 4).getByRole('button', { name: 'Partition' }).click();
       await server(panel, 4).getByRole('button', { name: 'Heal' }).waitFor();
       await toEnd();
-      await panel.getByRole('button', { name: 'Advance 10 s' }).click();
+      await panel.getByRole('button', { name: 'Skip 10 s' }).click();
       await expect.poll(() => panel.locator('[data-transcript]').textContent()).toContain('leads, round 3');
       await toEnd();
       expect(await statusOf(panel, 3)).toBe('leads, synchronized');
-      expect(await statusOf(panel, 4)).toContain('isolated');
+      expect(await statusOf(panel, 4)).toContain('partitioned');
       await panel.getByRole('button', { name: 'Heal all' }).click();
-      await server(panel, 4).getByRole('button', { name: 'Isolate' }).waitFor();
+      await server(panel, 4).getByRole('button', { name: 'Partition' }).waitFor();
       await toEnd();
       expect(await statusOf(panel, 4)).toBe('follows 3, synchronized');
       const undo = panel.getByRole('button', { name: 'Undo everything' });
@@ -277,7 +277,7 @@ describeSite('an ensemble in the browser', (site) => {
       await toEnd();
       expect(await tree.textContent()).toBe('/payout"batch=8" version 1');
       await panel.locator('fieldset', { hasText: 'zoo3' }).getByRole('button', { name: 'Kill' }).click();
-      await panel.locator('fieldset', { hasText: 'zoo3' }).getByRole('button', { name: 'Start' }).waitFor();
+      await panel.locator('fieldset', { hasText: 'zoo3' }).getByRole('button', { name: 'Restart' }).waitFor();
       await toEnd();
       expect(await panel.locator('[data-outcome]').textContent()).toBe('zoo2 leads; zoo3 is down');
       expect(await tree.textContent()).toBe('/payout"batch=8" version 1');

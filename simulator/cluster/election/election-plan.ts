@@ -252,7 +252,7 @@ export function formatFault(fault: PlannedFault): string {
     case 'crash the leader':
       return `the leader crashes and restarts after ${fault.forMs} ms`;
     case 'freeze':
-      return `server ${fault.server} freezes ${duration}`;
+      return `server ${fault.server} pauses ${duration}`;
     case 'reset':
       return `server ${fault.server} loses its volatile state and starts a new election`;
     case 'isolate':

@@ -61,7 +61,7 @@ function expectSame(transcript: string): void {
 
 describe('the same seed gives the same transcript', () => {
   test('which includes clients, crashes, restarts and faults', () => {
-    for (const fragment of ['crash:', 'restart', 'killed', 'disk fault', 'the connection breaks', 'refused', 'freezes'])
+    for (const fragment of ['crash:', 'restart', 'killed', 'disk fault', 'the connection breaks', 'refused', 'pauses'])
       expect(expected).toContain(fragment);
     for (const name of ['client1', 'client2', 'client3']) expect(expected).toContain(`zoo1 -> ${name}`);
     expect(expected.split('\n').length).toBeGreaterThan(500);

@@ -146,7 +146,7 @@ describe('a transcript', () => {
     await simulation.runFor(2000);
     await zoo.settle(zoo.restart());
     expect([...new Set(transcriptLines(zoo, from))]).toEqual([
-      'server  freezes for 10 ms',
+      'server  pauses for 10 ms',
       'server  wall clock jumps by -5000 ms',
       'alice -> server  network partition',
       'server -> alice  network partition',

@@ -159,7 +159,7 @@ export function toMachineEntry(event: SimulationEvent): MachineEntry | null {
     case 'restart':
       return createEntry('restart', event.machine, 'restart');
     case 'freeze':
-      return createEntry('freeze', event.machine, `freezes for ${event.forMs} ms`);
+      return createEntry('freeze', event.machine, `pauses for ${event.forMs} ms`);
     case 'wall-clock':
       return createEntry('wall-clock', event.machine, `wall clock jumps by ${event.byMs} ms`);
     case 'log': {

@@ -39,7 +39,7 @@ export default function LiveEnsemble(): ReactNode {
           </button>
         )}
         <button type="button" className={styles.play} onClick={ensemble.togglePlay}>
-          {isPlaying ? 'Pause' : 'Play'}
+          {isPlaying ? 'Stop' : 'Play'}
         </button>
         {isTouched && (
           <button type="button" onClick={ensemble.startOver}>

@@ -34,7 +34,7 @@ export default function Controls(props: Props): ReactNode {
           <Icon path="M14 4l-8 6 8 6z" />
         </button>
         <button type="button" className={styles.play} onClick={onPlay}>
-          {isPlaying ? 'Pause' : 'Play'}
+          {isPlaying ? 'Stop' : 'Play'}
         </button>
         <button type="button" className={styles.button} onClick={() => onSeek(cursor + 1)} aria-label="Step forward">
           <Icon path="M6 4l8 6-8 6z" />

@@ -22,10 +22,10 @@ interface Group {
   readonly buttons: readonly Button[];
 }
 
-const FREEZE_MS = 5000;
+const PAUSE_MS = 5000;
 const WAITS: readonly Button[] = [
-  ['Advance 1 s', { kind: 'wait', durationMs: 1000 }],
-  ['Advance 10 s', { kind: 'wait', durationMs: 10_000 }],
+  ['Skip 1 s', { kind: 'wait', durationMs: 1000 }],
+  ['Skip 10 s', { kind: 'wait', durationMs: 10_000 }],
 ];
 
 export default function Faults({ run, frame, freePlay, canCutLinks, onAct }: Props): ReactNode {
@@ -75,8 +75,8 @@ export default function Faults({ run, frame, freePlay, canCutLinks, onAct }: Pro
       ))}
       <p className={styles.hint}>
         {(run.world === 'server' || run.world === 'ensemble') &&
-          'Kill process: the connections close at once, and all that was written to files survives. '}
-        Power off: what the machine has not fsynced may be lost. For the silence of a real power loss, isolate{' '}
+          'Kill: the process ends, its connections close at once, and all that was written to files survives. '}
+        Power off: what the machine has not fsynced may be lost. For the silence of a real power loss, partition{' '}
         {run.world === 'server' ? 'the client' : 'it'} first.
         {canCutLinks && ' Click a link in the picture to cut or heal it.'}
       </p>
@@ -93,7 +93,7 @@ function serverGroups(run: Run, frame: number): Group[] {
   if (run.world === 'server') {
     const isDown = run.frames[frame]?.server === null;
     const buttons: Button[] = [
-      ['Kill process', { kind: 'kill' }, isDown],
+      ['Kill', { kind: 'kill' }, isDown],
       ['Power off', { kind: 'crash' }, isDown],
       ['Restart', { kind: 'restart' }],
     ];
@@ -104,34 +104,34 @@ function serverGroups(run: Run, frame: number): Group[] {
     return (run.frames[frame]?.nodes ?? []).map(({ name, isRunning, isPartitioned }) => ({
       name,
       buttons: [
-        isRunning ? ['Power off', { kind: 'kill', name }] : ['Start', { kind: 'start', name }],
-        ['Isolate', { kind: 'isolate', name }, isPartitioned],
+        isRunning ? ['Power off', { kind: 'kill', name }] : ['Restart', { kind: 'start', name }],
+        ['Partition', { kind: 'isolate', name }, isPartitioned],
       ],
     }));
   }
   return (run.frames[frame]?.servers ?? []).map(({ id: server, state, isPartitioned }): Group => {
     const isDown = state === 'down';
     const stop = (text: string): Button =>
-      isDown ? ['Start', { kind: 'start', server }] : [text, { kind: 'kill', server }];
+      isDown ? ['Restart', { kind: 'start', server }] : [text, { kind: 'kill', server }];
     const isolate: Button = isPartitioned
       ? ['Heal', { kind: 'heal', server }]
-      : ['Isolate', { kind: 'isolate', server }];
+      : ['Partition', { kind: 'isolate', server }];
     if (run.world === 'election') {
       const elect: Button = ['New election', { kind: 'new election', server }, isDown || state === 'looking'];
       return { name: `zoo${server}`, buttons: [stop('Power off'), isolate, elect] };
     }
     const powerOff: Button = ['Power off', { kind: 'power off', server }, isDown];
-    const freeze: Button = ['Freeze 5 s', { kind: 'freeze', server, forMs: FREEZE_MS }, isDown];
-    return { name: `zoo${server}`, buttons: [stop('Kill process'), powerOff, isolate, freeze] };
+    const pause: Button = ['Pause 5 s', { kind: 'freeze', server, forMs: PAUSE_MS }, isDown];
+    return { name: `zoo${server}`, buttons: [stop('Kill'), powerOff, isolate, pause] };
   });
 }
 
 function clientButtons(client: string, canStart: boolean): Button[] {
   const buttons: Button[] = [
     ['Break connection', { kind: 'break', client, redraws: 0 }],
-    ['Isolate', { kind: 'partition', client }],
+    ['Partition', { kind: 'partition', client }],
     ['Heal', { kind: 'heal', client }],
     ['Power off', { kind: 'crash-client', client }],
   ];
-  return canStart ? [...buttons, ['Start', { kind: 'start-client', client }]] : buttons;
+  return canStart ? [...buttons, ['Restart', { kind: 'start-client', client }]] : buttons;
 }

@@ -32,7 +32,7 @@ export default function Stage({ story, onLinkClick }: Props): ReactNode {
       <Caption steps={steps} index={index} isPlaying={isPlaying} frames={run?.frames} />
       <div className={styles.controls}>
         <button type="button" className={clsx(buttons.button, styles.play)} onClick={togglePlay}>
-          {isPlaying ? 'Pause' : index === last ? 'Replay' : 'Play'}
+          {isPlaying ? 'Stop' : index === last ? 'Replay' : 'Play'}
         </button>
         <span className={styles.progress}>
           <span data-story-step>

@@ -41,7 +41,7 @@ function Row({ server, voters }: { readonly server: ServerFrame; readonly voters
         >
           {status}
           {isEstablished && ', synchronized'}
-          {isPartitioned && <em className={panelStyles.isDown}> isolated</em>}
+          {isPartitioned && <em className={panelStyles.isDown}> partitioned</em>}
         </span>
         {round !== null && !isEstablished && ` in round ${round}`}
         <br />
