@@ -1,10 +1,13 @@
 /** Tests the Playground's shells, its exercises and its limits, and that a link repeats a run. */
+import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import type { StoryStep } from '#simulator/player/story/story.js';
 import { exercises, stepsTaken } from '#simulator/playground/exercises.js';
 import { Playground } from '#simulator/playground/playground.js';
 import {
   type Action,
+  formatAction,
   MAX_RUN_MS,
   NEW_RUN,
   parseAction,
@@ -32,35 +35,100 @@ function printed(playground: Playground, shell: string): string[] {
 const containing = (...texts: string[]): unknown[] => texts.map((text) => expect.stringContaining(text));
 
 describe('the exercises', () => {
-  /** Takes each step, and waits as a reader would. */
-  async function exercise(name: string, readingMs: number): Promise<Playground> {
-    const steps = exercises.get(name)?.steps ?? [];
-    const playground = await play(...steps.flatMap(({ action }) => [action, readingMs]));
+  /** Takes each step, waits as a reader would, and then lets more than a session timeout pass. */
+  async function exercise(name: string, readingMs: number, omitted = '', link = NEW_RUN): Promise<Playground> {
+    const steps = exercises.get(name)?.steps.filter(({ action }) => formatAction(action) !== omitted) ?? [];
+    const playground = await Playground.open(link);
+    for (const { action } of steps) {
+      await playground.act(action);
+      await playground.runUntil(playground.nowMs + readingMs);
+    }
     expect(stepsTaken(steps, playground.view().actions)).toBe(steps.length);
+    await playground.runUntil(playground.nowMs + 20_000);
     return playground;
   }
 
-  test('a watch fires once', async () => {
-    expect(printed(await exercise('watch', 20_000), 'w2')).toEqual(containing('batch=100', 'NodeDataChanged'));
+  const lockOf = (run: Playground): string => {
+    const { servers, shells } = run.view();
+    return `w1 is on ${shells[0]?.server}, and the owner is ${servers[2]?.view?.znodes[0]?.owner}`;
+  };
+  const outputOf = (shell: string) => (run: Playground) => printed(run, shell).join('; ');
+  /** Each exercise's deciding step, the reader's pace, and what the run shows with the step and without it. */
+  const CONCLUSIONS: Record<string, [string, number, (run: Playground) => string, RegExp, RegExp]> = {
+    watch: ['type w2 get -w /config', 3000, outputOf('w2'), /^batch=100; [^;]*NodeDataChanged[^;]*$/, /^$/],
+    ephemeral: ['kill w1', 3000, outputOf('w2'), /^w1; .*NodeDeleted path:\/leader/, /^w1$/],
+    failover: ['kill zoo1', 3000, lockOf, /on zoo[23], and the owner is w1$/, /on zoo1/],
+    'stale-read': ['type w1 sync /config', 0, outputOf('w1'), /; old; Sync is OK; new$/, /; old; old$/],
+    quorum: [
+      'kill zoo3',
+      3000,
+      outputOf('w1'),
+      /ConnectionLoss.*; batch=100$/,
+      /^Created \/config; batch=100; batch=100$/,
+    ],
+  };
+
+  test.each([...exercises.keys()])('the conclusion of %s depends on its deciding step', async (name) => {
+    const [step, readingMs, observe, withStep, withoutStep] = CONCLUSIONS[name] ?? expect.unreachable();
+    expect(observe(await exercise(name, readingMs))).toMatch(withStep);
+    const control = observe(await exercise(name, readingMs, step));
+    expect(control).toMatch(withoutStep);
+    expect(control).not.toMatch(withStep);
+  });
+
+  test('a shell that knows only the killed server loses its lock', async () => {
+    const playground = await exercise('failover', 3000, '', { ...NEW_RUN, knowsAllHosts: false });
+    expect(lockOf(playground)).toBe('w1 is on null, and the owner is undefined');
+  });
+
+  test('the lock also survives an election', async () => {
+    const playground = await play('type w1 create -e /lock', 'kill zoo1', 3000, 'start zoo1', 'kill zoo3', 20_000);
+    expect(playground.view().servers[0]?.view?.znodes).toMatchObject([{ path: '/lock', owner: 'w1' }]);
   });
 
   test('an ephemeral znode outlives its process until the session expires', async () => {
-    const playground = await exercise('ephemeral', 0);
-    await playground.runUntil(playground.nowMs + 9000);
+    const playground = await play('type w1 create -e /leader w1', 'type w2 get -w /leader', 'kill w1', 9000);
     expect(printed(playground, 'w2')).toEqual(['w1']);
     await playground.runUntil(playground.nowMs + 4000);
     expect(printed(playground, 'w2')).toEqual(containing('w1', 'NodeDeleted path:/leader'));
   });
 
-  test('a read is stale', async () => {
-    expect(printed(await exercise('stale-read', 0), 'w1')).toEqual(['Created /config', 'old', 'Sync is OK', 'new']);
+  test('a slow reader loses the session with the quorum, but not the write', async () => {
+    const output = printed(await exercise('quorum', 20_000), 'w1');
+    expect(output).toEqual(containing('Created', 'Session expired', 'batch=100'));
+  });
+});
+
+describe('the picture', () => {
+  async function stepOf(...actions: string[]): Promise<StoryStep | null> {
+    const playground = await play();
+    for (const action of actions) {
+      playground.picture.takeStep();
+      await playground.act(parseAction(action));
+    }
+    await playground.runUntil(playground.nowMs + 500);
+    return playground.picture.takeStep();
+  }
+
+  test('has every stage of an election', async () => {
+    const step = await stepOf('kill zoo3');
+    const statuses = step?.replay?.snapshots.map(({ scene }) => scene.cards[1]?.status);
+    expect([...new Set(statuses)]).toEqual(['follows zoo3', 'has no leader', 'elected', 'leader, epoch 2']);
+    expect(step?.arrows).toContainEqual(expect.objectContaining({ from: 'zoo1', to: 'zoo2', label: 'vote: zoo2' }));
   });
 
-  test.each([
-    [3000, 'ConnectionLoss'],
-    [20_000, 'Session expired'],
-  ])('after %i ms without a quorum, a read fails with %s, and no write is lost', async (readingMs, error) => {
-    expect(printed(await exercise('quorum', readingMs), 'w1')).toEqual(containing('Created', error, 'batch=100'));
+  test('shows that a partition keeps a write from a log', async () => {
+    const step = await stepOf('partition zoo1', 'type w2 create /a');
+    const lastRows = step?.scene.cards.slice(0, 3).map(({ rows }) => rows.at(-1)?.text);
+    expect(lastRows).toEqual(['createSession', 'create a', 'create a']);
+    expect(step?.arrows).toMatchObject([{ from: 'zoo3', to: 'zoo1', isLost: true }]);
+  });
+
+  test('has no step for pings, which would hold up the clock', async () => {
+    const playground = await play();
+    playground.picture.takeStep();
+    await playground.runUntil(20_000);
+    expect(playground.picture.takeStep()).toBeNull();
   });
 });
 
@@ -128,7 +196,10 @@ test('a link repeats any run, however its time was divided', async () => {
   await fc.assert(
     fc.asyncProperty(fc.constantFrom(1, 3), steps, async (servers, taken) => {
       const live = await Playground.open({ ...NEW_RUN, servers });
-      for (const step of taken) await (typeof step === 'number' ? live.runUntil(live.nowMs + step) : live.act(step));
+      for (const step of taken) {
+        live.picture.takeStep();
+        await (typeof step === 'number' ? live.runUntil(live.nowMs + step) : live.act(step));
+      }
       const { actions, atMs } = live.view();
       const link = readPlaygroundLink(writePlaygroundLink({ ...NEW_RUN, servers, actions, atMs }));
       expect((await Playground.open(link)).view()).toEqual(live.view());
@@ -144,9 +215,21 @@ test('a released link to a standalone server keeps its timing, which decides its
   expect(playground.packetsOf(call).map(({ atMs }) => atMs.toFixed(3))).toEqual(['0.033', '1.766']);
 });
 
+test('released links replay as they did', async () => {
+  const recorded = readFileSync(new URL('released-links.txt', import.meta.url), 'utf8');
+  const replayed: string[] = [];
+  for (const query of recorded.match(/^\?.*/gm) ?? []) {
+    replayed.push(query);
+    for (const { name, lines } of (await Playground.open(readPlaygroundLink(query))).view().shells)
+      for (const { text, call } of lines)
+        replayed.push(`${name} ${call ? `${call.prompt}${text} (until ${call.endMs} ms)` : text}`);
+  }
+  expect(`${replayed.join('\n')}\n`).toBe(recorded);
+});
+
 test('a run ends at its limit of actions, with a bounded transcript', async () => {
   const actions = Array(1100).fill({ ...parseAction('type w1 version'), atMs: 0 });
-  const view = (await Playground.open({ servers: 1, actions, atMs: MAX_RUN_MS })).view();
+  const view = (await Playground.open({ ...NEW_RUN, servers: 1, actions, atMs: MAX_RUN_MS })).view();
   expect([view.isOver, view.actions.length, view.shells[0]?.lines.length]).toEqual([true, 1000, 300]);
   expect(view.atMs).toBeLessThan(MAX_RUN_MS);
 });

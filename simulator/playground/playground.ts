@@ -13,11 +13,12 @@ import {
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { isPing, Transcript } from '#simulator/cluster/server/transcript.js';
-import { type EnsembleEntry, memberFrame } from '#simulator/player/ensemble-run.js';
-import type { BaseFrame } from '#simulator/player/stepped-run.js';
+import type { EnsembleEntry } from '#simulator/player/ensemble-run.js';
+import { isCut } from '#simulator/player/story/moment.js';
 import { storyDisk } from '#simulator/player/story-disk.js';
-import { type Lane, memberLane } from '#simulator/player/views/lanes.js';
+import { isServing } from '#simulator/player/views/ensemble-logs.js';
 import { type ServerView, ServerViewer } from '#simulator/player/views/server-view.js';
+import { LivePicture } from '#simulator/playground/live-picture.js';
 import {
   type Action,
   MAX_RUN_MS,
@@ -29,7 +30,8 @@ import {
 } from '#simulator/playground/playground-link.js';
 import { type CommandCall, type Completion, Terminal, type TerminalLine } from '#simulator/playground/terminal.js';
 
-export interface PlaygroundView extends Pick<BaseFrame, 'atMs' | 'blockedLinks'> {
+export interface PlaygroundView {
+  readonly atMs: number;
   readonly servers: readonly ServerState[];
   readonly shells: readonly ShellState[];
   /** When each session expires, unless the servers hear from its client. */
@@ -47,16 +49,20 @@ export interface MachineState {
   readonly isPartitioned: boolean;
 }
 
-export interface ServerState extends MachineState, Lane {
+export interface ServerState extends MachineState {
   /** What its clients can read; null if it is not serving. */
   readonly view: ServerView | null;
 }
 
-export interface ShellState extends MachineState, Pick<Terminal, 'prompt' | 'host' | 'isBusy'> {
+export interface ShellState extends MachineState, Pick<Terminal, 'prompt' | 'host' | 'isBusy' | 'server'> {
   readonly lines: readonly TerminalLine[];
+  /** The servers that would accept its connection now. */
+  readonly available: readonly string[];
 }
 
 const SEED = 7;
+/** A client picks one of its hosts at random. With this seed, w1 picks zoo1 and w2 picks zoo2, as the exercises assume. */
+const ALL_HOSTS_SEED = 9;
 const WARMUP_MS = 3000;
 /** An action takes time in these steps, so that a command gets its reply even while the reader has paused the clock. */
 const STEP_MS = 50;
@@ -67,6 +73,7 @@ const MAX_ACTIONS = 1000;
 const MAX_PACKETS = 200;
 
 export class Playground {
+  readonly picture: LivePicture;
   private readonly zoo: SimulatedEnsemble;
   private readonly terminals: readonly Terminal[];
   private readonly clientTranscript: Transcript;
@@ -76,8 +83,8 @@ export class Playground {
   private startMs = 0;
 
   /** Starts the servers and the shells, and repeats the link's actions. */
-  static async open(link: Pick<PlaygroundLink, 'servers' | 'actions' | 'atMs'>): Promise<Playground> {
-    const playground = new Playground(link.servers);
+  static async open(link: Pick<PlaygroundLink, 'servers' | 'knowsAllHosts' | 'actions' | 'atMs'>): Promise<Playground> {
+    const playground = new Playground(link.servers, link.knowsAllHosts);
     await playground.start();
     for (const { atMs, ...action } of link.actions) {
       await playground.runUntil(atMs);
@@ -87,17 +94,21 @@ export class Playground {
     return playground;
   }
 
-  private constructor(servers: number) {
+  private constructor(servers: number, knowsAllHosts: boolean) {
     const server = { enforceQuota: true, extendedTypesEnabled: true };
-    this.zoo = new SimulatedEnsemble({ seed: SEED, participants: servers, isStandalone: servers === 1, server });
+    const seed = knowsAllHosts && servers > 1 ? ALL_HOSTS_SEED : SEED;
+    this.zoo = new SimulatedEnsemble({ seed, participants: servers, isStandalone: servers === 1, server });
     const { simulation, members } = this.zoo;
     for (const member of members) member.wrapDisk = (disk) => storyDisk(disk, () => member.server);
     const addresses = serverNames(servers).map((name) => `${name}:${CLIENT_PORT}`);
-    this.terminals = SHELLS.map(
-      (name, index) => new Terminal(simulation.machine(name), addresses, addresses[index % servers] as string),
-    );
+    this.terminals = SHELLS.map((name, index) => {
+      const host = knowsAllHosts ? addresses.join() : (addresses[index % servers] as string);
+      return new Terminal(simulation, name, addresses, host);
+    });
     this.clientTranscript = new Transcript(simulation, CLIENT_PORT);
     this.quorumTranscript = new QuorumTranscript(simulation, QUORUM_PORT);
+    const transcripts = [this.clientTranscript, this.quorumTranscript, this.zoo.transcript];
+    this.picture = new LivePicture(this.zoo, this.terminals, transcripts);
   }
 
   /** A whole number of milliseconds since the shells connected. */
@@ -116,6 +127,7 @@ export class Playground {
     if (this.isOver) return completion;
     // The viewer learns whose a session is only while its client is connected.
     this.view();
+    this.picture.logs.update();
     const atMs = this.nowMs;
     const terminal = this.terminals.find(({ machine }) => machine.name === action.machine);
     if (action.kind !== 'complete') this.apply(action, terminal);
@@ -127,6 +139,8 @@ export class Playground {
   }
 
   view(): PlaygroundView {
+    // One server's view can name a session that the viewer learns from another's connections.
+    for (const member of this.zoo.members) this.serverState(member);
     const servers = this.zoo.members.map((member) => this.serverState(member));
     // A deposed leader may not know it yet, but its successor has a higher zxid.
     const [primary] = this.zoo.members
@@ -137,10 +151,7 @@ export class Playground {
     return {
       servers,
       atMs: this.nowMs,
-      blockedLinks: this.zoo.simulation.network.blockedLinks,
-      shells: this.terminals.map(({ machine, prompt, host, isBusy, lines }) => {
-        return { ...this.machineState(machine.name), isRunning: prompt !== null, prompt, host, isBusy, lines };
-      }),
+      shells: this.terminals.map((terminal) => this.shellState(terminal, servers)),
       sessions: buckets.flatMap(({ clients, dueInMs }) => clients.map((client) => ({ client, dueInMs }))),
       actions: this.actions,
       isOver: this.isOver,
@@ -210,11 +221,28 @@ export class Playground {
     return { name, isRunning, isPaused, isPartitioned: this.peersOf(name).every((other) => blocked.includes(other)) };
   }
 
+  private shellState(terminal: Terminal, servers: readonly ServerState[]): ShellState {
+    const { machine, prompt, host, isBusy, lines, server } = terminal;
+    const available = servers
+      .filter(
+        ({ name, view, isPaused }) => view && !isPaused && !isCut(this.zoo.simulation.network, machine.name, name),
+      )
+      .map(({ name }) => name);
+    return {
+      ...this.machineState(machine.name),
+      isRunning: prompt !== null,
+      prompt,
+      host,
+      isBusy,
+      lines,
+      server,
+      available,
+    };
+  }
+
   private serverState(member: SimulatedMember): ServerState {
-    const machine = { ...this.machineState(member.machine.name), isRunning: member.process !== null };
-    const frame = memberFrame(member, machine.isPartitioned, this.viewer);
-    const state = { ...machine, ...memberLane(frame), view: frame.view };
-    if (member.peer !== null || member.server === null) return state;
-    return { ...state, state: 'leading', status: 'standalone', view: this.viewer.view(member.server) };
+    const { machine, process, peer, server } = member;
+    const view = server && (peer === null || isServing(member)) ? this.viewer.view(server) : null;
+    return { ...this.machineState(machine.name), isRunning: process !== null, view };
   }
 }

@@ -5,6 +5,7 @@ import { type Shell, ShellExitCode } from '#commands/shell/shell.js';
 import { escapeControlCharacters } from '#runtime/printable.js';
 import { createPageShell } from '#simulator/player/page-shell.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
+import type { Simulation } from '#simulator/world/simulation.js';
 
 export interface TerminalLine {
   readonly id: number;
@@ -44,12 +45,21 @@ export class Terminal {
   /** The running command first, and then those that were typed ahead. */
   private jobs: (() => Promise<void>)[] = [];
   private lineCount = 0;
+  private lastServer: string | null = null;
 
   /** @param servers the addresses that it can connect to */
-  constructor(machine: SimulatedMachine, servers: readonly string[], host: string) {
-    this.machine = machine;
+  constructor(simulation: Simulation, name: string, servers: readonly string[], host: string) {
+    this.machine = simulation.machine(name);
     this.servers = servers;
     this.host = host;
+    simulation.onEvent((event) => {
+      if (event.kind === 'connect' && event.from === name) this.lastServer = event.to;
+    });
+  }
+
+  /** The server that its client is connected to, as far as the client knows; null if there is none. */
+  get server(): string | null {
+    return this.prompt?.includes('(CONNECTED)') ? this.lastServer : null;
   }
 
   /** Null if no shell is running. */

@@ -1,6 +1,7 @@
 /** Tests the Playground in the browser, as a reader uses it. */
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { exercises } from '../../simulator/playground/exercises.js';
 import { chapterText } from '../../tests/harness/chapter-text.node.js';
 import { accessibilityProblems, describeSite, pageReady } from './browser.js';
 
@@ -47,7 +48,7 @@ describeSite('the Playground', (site) => {
   test('lets time pass until it is paused, and its address repeats the run', async () => {
     await site.visit('/playground/?try=ephemeral', { dark: true }, async (page) => {
       await expect.poll(() => page.getByRole('timer').textContent()).not.toBe('0.0 s');
-      await button(page, 'Pause time').click();
+      await button(page, 'Stop clock').click();
       for (const step of [1, 2, 3]) {
         await page.getByText(`Step ${step} of 3.`).waitFor();
         await button(page, 'Do it').click();
@@ -66,7 +67,7 @@ describeSite('the Playground', (site) => {
 
   test('completes, changes servers, and opens the packets of a command', async () => {
     await site.visit('/playground/', { viewport: PHONE }, async (page) => {
-      await page.getByLabel('Server of w1').selectOption('on zoo3');
+      await page.getByLabel('Servers that w1 knows').selectOption('only zoo3');
       await logOf(page, 'w1').getByText('connect zoo3:2181').waitFor();
       await inputOf(page, 'w1').fill('tree /zookeeper/q');
       await inputOf(page, 'w1').press('Tab');
@@ -77,6 +78,48 @@ describeSite('the Playground', (site) => {
       await button(page, 'Packets of create /a <b>é</b>').click();
       await page.getByRole('dialog').getByText('PROPOSAL').first().waitFor();
       expect(await accessibilityProblems(page)).toEqual([]);
+    });
+  });
+
+  test('plays an election in slow motion, and the clock waits for it', async () => {
+    await site.visit('/playground/?paused=1', { allowMotion: true }, async (page) => {
+      await button(page, 'Kill: zoo3').waitFor();
+      // A slow machine could miss a state between two looks from here.
+      const seen = page.evaluate(
+        () =>
+          new Promise<string[]>((resolve) => {
+            const picture = document.querySelector('[data-picture]') as Element;
+            const states: string[] = [];
+            new MutationObserver(() => {
+              states.push(`${document.querySelector('[role="timer"]')?.textContent} ${picture.textContent}`);
+              if (picture.textContent?.includes('epoch 2')) resolve(states);
+            }).observe(picture, { subtree: true, childList: true, characterData: true });
+          }),
+      );
+      await button(page, 'Kill: zoo3').press('Enter');
+      await page.locator('[data-card="zoo3"]').getByText('down').waitFor();
+      await button(page, 'Start clock').click();
+      const states = await seen;
+      expect(states).toContainEqual(expect.stringMatching(/has no leader.*vote: zoo2/));
+      expect(states.at(-1)).toMatch(/^0\.[0-3] s/);
+    });
+  });
+
+  test("leads a shell whose only server is dead to a new session, and links an exercise's lesson", async () => {
+    await site.visit('/playground/?do=0+kill+zoo1&at=20000', { viewport: PHONE }, async (page) => {
+      await page.getByPlaceholder('Choose "all servers"').waitFor();
+      await page.getByLabel('Servers that w1 knows').selectOption('all servers');
+      await page.getByRole('heading', { name: /^w1 on zoo[23]$/ }).waitFor();
+      for (const { title, steps, section } of exercises.values()) {
+        await page.getByRole('link', { name: title }).click();
+        for (const [index] of steps.entries()) {
+          await page.getByText(`Step ${index + 1} of ${steps.length}.`).waitFor();
+          await button(page, 'Do it').click();
+        }
+        await page.getByRole('link', { name: section.title }).click();
+        expect(await page.locator(`[id="${section.path.split('#')[1]}"]`).textContent()).toContain(section.title);
+        await page.goBack();
+      }
     });
   });
 

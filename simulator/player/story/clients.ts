@@ -7,7 +7,14 @@ import type { EnsembleEntry } from '#simulator/player/ensemble-run.js';
 import type { NoteEntry } from '#simulator/player/scenario-run.js';
 import type { ScriptedFrame } from '#simulator/player/scripted-run.js';
 import { abbreviateProtectedNames, baseName } from '#simulator/player/short-names.js';
-import { arrowOf, entriesOf, type Located, type Moment, type Recorded } from '#simulator/player/story/moment.js';
+import {
+  arrowOf,
+  entriesOf,
+  type Located,
+  type Moment,
+  type NetworkHistory,
+  type Recorded,
+} from '#simulator/player/story/moment.js';
 import type { Arrow, Card, Row } from '#simulator/player/story/story.js';
 import type { ServerView } from '#simulator/player/views/server-view.js';
 
@@ -81,7 +88,7 @@ export function znodeRows({ znodes }: ServerView): Row[] {
 const SHORT_NAMES: Readonly<Record<string, string>> = { setData: 'set', getData: 'get', getChildren: 'list' };
 
 /** Labels a packet with a word or two: `set batch=8`, `OK`, `NodeDeleted`. */
-export function packetArrow(run: Recorded<unknown>, located: Located<PacketEntry>): Arrow {
+export function packetArrow(run: NetworkHistory, located: Located<PacketEntry>): Arrow {
   const { packet, text } = located.entry;
   const { header, record } = packet.details;
   const { path = '', data } = (record ?? {}) as { readonly path?: string; readonly data?: unknown };

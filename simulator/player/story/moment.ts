@@ -118,10 +118,17 @@ export function firstFrame<Frame extends BaseFrame>(
 }
 
 /** Whether a partition blocks the link in either direction. */
-export const isCut = ({ blockedLinks }: BaseFrame, a: string, b: string): boolean =>
+type Network = Pick<BaseFrame, 'blockedLinks'>;
+
+/** What an arrow needs to know of a run. */
+export interface NetworkHistory {
+  frameAt(index: number): Network;
+}
+
+export const isCut = ({ blockedLinks }: Network, a: string, b: string): boolean =>
   blockedLinks.some(([from, to]) => (from === a && to === b) || (from === b && to === a));
 
-export const linkAt = (frame: BaseFrame, from: string, to: string, isConnected: boolean): Link => ({
+export const linkAt = (frame: Network, from: string, to: string, isConnected: boolean): Link => ({
   from,
   to,
   state: isCut(frame, from, to) ? 'cut' : isConnected ? 'connected' : 'idle',
@@ -129,7 +136,7 @@ export const linkAt = (frame: BaseFrame, from: string, to: string, isConnected: 
 
 /** A message counts as lost if it never arrives, or if a partition holds it back. */
 export function arrowOf(
-  run: Recorded<unknown>,
+  run: NetworkHistory,
   { entry: { from, to, atMs, arrivedMs }, frame }: Located<Transmission>,
   label: string,
   tone: Arrow['tone'],

@@ -1,4 +1,5 @@
 /** Offers the next step of an exercise or of a transcript from the book. The reader can click it or type it. */
+import Link from '@docusaurus/Link';
 import { type Exercise, exercises, stepsTaken } from '@simulator/playground/exercises.js';
 import type { PlaygroundView } from '@simulator/playground/playground.js';
 import type { Action, PlaygroundLink } from '@simulator/playground/playground-link.js';
@@ -8,6 +9,7 @@ import styles from './playground.module.css';
 
 interface Props {
   readonly link: PlaygroundLink;
+  readonly isPaused: boolean;
   readonly view: PlaygroundView;
   readonly onAct: (action: Action) => void;
 }
@@ -16,12 +18,13 @@ const INTRODUCTION =
   'The shells take the commands of zkCli.sh. Try "create /hello world" or "help". Tab completes, and ↑ recalls a command.';
 const LIMIT = 'This run has reached its limit of time or actions. Start over to continue.';
 
-export default function Guide({ link, view, onAct }: Props): ReactNode {
-  const { steps, conclusion } = exerciseOf(link);
+export default function Guide({ link, isPaused, view, onAct }: Props): ReactNode {
+  const { steps, conclusion, section } = exerciseOf(link);
   const taken = stepsTaken(steps, view.actions);
   const next = view.isOver ? undefined : steps[taken];
-  // The next step could otherwise change the result of a command that is still waiting.
-  const isWaiting = view.shells.some(({ name, isBusy }) => isBusy && name === steps[taken - 1]?.action.machine);
+  // The next step could otherwise change the result of a command that is still waiting. With a stopped clock, it would wait forever.
+  const isWaiting =
+    !isPaused && view.shells.some(({ name, isBusy }) => isBusy && name === steps[taken - 1]?.action.machine);
   return (
     <div className={styles.guide} data-guide>
       <p aria-live="polite">
@@ -32,6 +35,12 @@ export default function Guide({ link, view, onAct }: Props): ReactNode {
               Step {taken + 1} of {steps.length}.
             </b>{' '}
             {next.why} <Instruction {...next.action} />
+          </>
+        )}
+        {section && next === undefined && (
+          <>
+            {' '}
+            Read more in <Link to={section.path}>{section.title}</Link>.
           </>
         )}
       </p>
@@ -50,7 +59,8 @@ export default function Guide({ link, view, onAct }: Props): ReactNode {
 }
 
 function Instruction({ kind, machine, text }: Action): ReactNode {
-  if (kind !== 'type') return <b>{`${kind[0]?.toUpperCase()}${kind.slice(1)} ${machine}.`}</b>;
+  const verb = kind === 'start' ? 'Restart' : `${kind[0]?.toUpperCase()}${kind.slice(1)}`;
+  if (kind !== 'type') return <b>{`${verb} ${machine}.`}</b>;
   return (
     <>
       In {machine}, type <code>{text}</code>
@@ -58,7 +68,7 @@ function Instruction({ kind, machine, text }: Action): ReactNode {
   );
 }
 
-function exerciseOf({ exercise, steps }: PlaygroundLink): Pick<Exercise, 'steps' | 'conclusion'> {
+function exerciseOf({ exercise, steps }: PlaygroundLink): Partial<Exercise> & Pick<Exercise, 'steps' | 'conclusion'> {
   return (
     exercises.get(exercise ?? '') ?? {
       steps: steps.map((action) => ({ action, why: '' })),

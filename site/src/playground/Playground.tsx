@@ -32,7 +32,7 @@ export default function Playground(): ReactNode {
   const [runCount, setRunCount] = useState(0);
   const startOver = (): void => {
     const isPaused = exercises.get(link.exercise ?? '')?.isPaused ?? false;
-    const fresh = { ...link, actions: [], atMs: 0, isPaused };
+    const fresh = { ...link, knowsAllHosts: true, actions: [], atMs: 0, isPaused };
     history.replaceState(history.state, '', writePlaygroundLink(fresh));
     setStart({ link: fresh, problem: null });
     setRunCount(runCount + 1);
@@ -61,7 +61,7 @@ function readAddress(): { readonly link: PlaygroundLink; readonly problem: strin
 function Run({ link, onStartOver }: { readonly link: PlaygroundLink; readonly onStartOver: () => void }): ReactNode {
   const [isPaused, setPaused] = useState(link.isPaused);
   const [opened, setOpened] = useState<{ readonly line: string; readonly entries: EnsembleEntry[] } | null>(null);
-  const { view, failure, send } = usePlayground(link, isPaused);
+  const { view, steps, failure, send } = usePlayground(link, isPaused);
   const { actions, atMs } = view ?? link;
   const query = writePlaygroundLink({ ...link, actions, isPaused, atMs: isPaused ? atMs : link.atMs });
   const isLinkable = query.length <= MAX_QUERY_LENGTH;
@@ -82,12 +82,12 @@ function Run({ link, onStartOver }: { readonly link: PlaygroundLink; readonly on
     setOpened({ line, entries: (await send((api) => api.packetsOf(call))) ?? [] });
   return (
     <div className={styles.playground} data-playground>
-      <Guide link={link} view={view} onAct={act} />
+      <Guide link={link} isPaused={isPaused} view={view} onAct={act} />
       <div className={styles.clock}>
         <span role="timer" aria-label="Simulated time" data-paused={isPaused || undefined}>
           {(view.atMs / 1000).toFixed(1)} s
         </span>
-        <Button text={isPaused ? 'Resume time' : 'Pause time'} onClick={() => setPaused(!isPaused)} />
+        <Button text={isPaused ? 'Start clock' : 'Stop clock'} onClick={() => setPaused(!isPaused)} />
         <Button text="Skip 10 s" onClick={() => void send((api) => api.advance(SKIP_MS))} />
         {startOver}
         {isLinkable ? <CopyLink url={url} text="Copy a link" /> : <small>The run is too long for a link.</small>}
@@ -105,7 +105,7 @@ function Run({ link, onStartOver }: { readonly link: PlaygroundLink; readonly on
         ))}
       </div>
       <div className={styles.state}>
-        <Servers view={view} onAct={act} />
+        <Servers view={view} steps={steps} onAct={act} />
         <Znodes view={view} />
       </div>
       <Suspense>{opened && <CommandPackets {...opened} view={view} onClose={() => setOpened(null)} />}</Suspense>

@@ -1,36 +1,39 @@
 /** The servers with their network and the buttons that break them, and the znodes and sessions that they hold. */
+import type { Link, StoryStep } from '@simulator/player/story/story.js';
 import type { MachineState, PlaygroundView } from '@simulator/playground/playground.js';
-import { type Action, PAUSE_MS } from '@simulator/playground/playground-link.js';
-import type { ReactNode } from 'react';
+import { type Action, PAUSE_MS, SHELLS } from '@simulator/playground/playground-link.js';
+import { type ReactNode, useState } from 'react';
+import Picture from '../components/simulation/story/Picture';
 import buttons from '../components/simulation/styles.module.css';
-import Topology from '../components/simulation/views/Topology';
 import Tree from '../components/simulation/views/Tree';
 import styles from './playground.module.css';
 
 interface Props {
   readonly view: PlaygroundView;
+  readonly steps: readonly StoryStep[];
   readonly onAct: (action: Action) => void;
 }
 
-export default function Servers({ view, onAct }: Props): ReactNode {
-  const { servers, shells } = view;
-  const clients = shells.map(({ name, host }) => {
-    const server = servers.find((each) => each.view?.clients.includes(name));
-    const tried = servers.find((each) => host.includes(each.name));
-    return { name, server: (server ?? tried)?.name ?? '', isConnected: server !== undefined };
+export default function Servers({ view: { servers }, steps, onAct }: Props): ReactNode {
+  // Each shell stays beside the server that it starts on.
+  const [layout] = useState(() => {
+    const links = SHELLS.map(
+      (from, index): Link => ({ from, to: `zoo${(index % servers.length) + 1}`, state: 'idle' }),
+    );
+    return steps.map((step) => ({ ...step, scene: { ...step.scene, links } }));
   });
   return (
     <section className={styles.servers} aria-label="Servers">
-      <Topology
-        servers={servers.map((server) =>
-          server.isPaused ? { ...server, state: undefined, status: 'paused' } : server,
-        )}
-        clients={clients}
-        frame={{ ...view, entryCount: 0 }}
-        entries={[]}
-        activeIndex={-1}
-        onAct={({ kind, from, to }) => onAct({ kind: kind === 'cut link' ? 'cut' : 'join', machine: from, text: to })}
-      />
+      <div>
+        <Picture
+          steps={steps}
+          layout={layout}
+          index={steps.length - 1}
+          onLinkClick={({ from, to, state }) =>
+            onAct({ kind: state === 'cut' ? 'join' : 'cut', machine: from, text: to })
+          }
+        />
+      </div>
       <div>
         {servers.map((server) => (
           <p key={server.name}>
@@ -38,6 +41,7 @@ export default function Servers({ view, onAct }: Props): ReactNode {
             <FaultButtons machine={server} onAct={onAct} />
           </p>
         ))}
+        <small>Click a link to cut or heal it.</small>
       </div>
     </section>
   );
@@ -58,7 +62,7 @@ export function FaultButtons(props: { readonly machine: MachineState; readonly o
   );
   return (
     <span className={styles.faults}>
-      {isRunning ? button('kill', 'Kill') : button('start', 'Start')}
+      {isRunning ? button('kill', 'Kill') : button('start', 'Restart')}
       {button('pause', isPaused ? 'Paused' : `Pause ${PAUSE_MS / 1000} s`, isPaused || !isRunning)}
       {isPartitioned ? button('heal', 'Heal') : button('partition', 'Partition')}
     </span>

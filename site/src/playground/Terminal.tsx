@@ -25,7 +25,9 @@ export default function Terminal({ shell, view, onAct, complete, onPackets }: Pr
   return (
     <section className={styles.terminal} aria-label={`Shell ${name}`}>
       <header>
-        <h2>{name}</h2>
+        <h2>
+          {name} <small>{shell.server === null ? 'no server' : `on ${shell.server}`}</small>
+        </h2>
         <ServerChoice shell={shell} view={view} act={act} />
         <FaultButtons machine={shell} onAct={onAct} />
       </header>
@@ -62,21 +64,26 @@ function focusInput({ pointerType, target, currentTarget }: PointerEvent): void 
     currentTarget.parentElement?.querySelector('input')?.focus();
 }
 
-function hintOf({ name, isRunning, isPaused, isBusy, prompt }: ShellState, { sessions }: PlaygroundView): string {
+/** It suggests `connect` only if that can succeed, and otherwise names what has to change first. */
+function hintOf(shell: ShellState, { sessions }: PlaygroundView): string {
+  const { name, isRunning, isPaused, isPartitioned, isBusy, prompt, host, server, available } = shell;
   const session = sessions.find(({ client }) => client === name);
   if (!isRunning)
     return session ? `Session expires in ${formatCountdown(session.dueInMs)}` : 'Enter starts a new shell';
   if (isPaused) return 'The process is paused';
-  if (isBusy) return 'Waiting …';
-  return /\((LOST|CLOSED)\)/.test(prompt ?? '') ? 'No session: type connect' : 'Type a command';
+  if (server !== null) return isBusy ? 'Waiting …' : 'Type a command';
+  if (isPartitioned) return 'Heal the partition';
+  if (available.length === 0) return 'No server is available';
+  if (!available.some((each) => host.includes(each))) return 'Choose "all servers"';
+  return !isBusy && /\((LOST|CLOSED)\)/.test(prompt ?? '') ? 'No session: type connect' : 'Connecting …';
 }
 
 type ChoiceProps = Pick<Props, 'shell' | 'view'> & { readonly act: (kind: Action['kind'], text?: string) => void };
 
 /** Types the `connect` command for the reader, which opens a new session. */
 function ServerChoice({ shell: { name, host, isRunning, isBusy }, view: { servers }, act }: ChoiceProps): ReactNode {
-  const labels = new Map(servers.map((server) => [`${server.name}:2181`, server.name]));
-  if (servers.length > 1) labels.set([...labels.keys()].join(), 'any server');
+  const labels = new Map(servers.map((server) => [`${server.name}:2181`, `only ${server.name}`]));
+  if (servers.length > 1) labels.set([...labels.keys()].join(), 'all servers');
   if (!labels.has(host)) labels.set(host, host);
   const connect = (to: string): void => {
     if (isBusy) act('interrupt');
@@ -84,10 +91,10 @@ function ServerChoice({ shell: { name, host, isRunning, isBusy }, view: { server
     else act('start', to);
   };
   return (
-    <select aria-label={`Server of ${name}`} value={host} onChange={({ target }) => connect(target.value)}>
+    <select aria-label={`Servers that ${name} knows`} value={host} onChange={({ target }) => connect(target.value)}>
       {[...labels].map(([value, label]) => (
         <option key={value} value={value}>
-          on {label}
+          {label}
         </option>
       ))}
     </select>

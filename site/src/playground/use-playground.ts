@@ -1,8 +1,10 @@
 /** A React hook that runs the Playground in a worker, and lets its time pass. */
+import type { StoryStep } from '@simulator/player/story/story.js';
 import type { PlaygroundView } from '@simulator/playground/playground.js';
 import type { PlaygroundLink } from '@simulator/playground/playground-link.js';
 import { type Remote, wrap } from 'comlink';
 import { useCallback, useEffect, useRef, useState } from 'react';
+import { slowMotion } from '../components/simulation/story/slow-motion';
 import type { PlaygroundApi } from './worker';
 
 /** Calls the worker after all earlier calls, and then updates the view. It resolves to undefined if the run has failed. */
@@ -11,6 +13,8 @@ export type Send = <T>(call: (api: Remote<PlaygroundApi>) => Promise<T>) => Prom
 interface RunningPlayground {
   /** Null until the link's actions have been repeated. */
   readonly view: PlaygroundView | null;
+  /** The step that the picture plays, after the one before it. */
+  readonly steps: readonly StoryStep[];
   readonly failure: string | null;
   readonly send: Send;
 }
@@ -19,6 +23,8 @@ const TICK_MS = 200;
 
 export function usePlayground(link: PlaygroundLink, isPaused: boolean): RunningPlayground {
   const [view, setView] = useState<PlaygroundView | null>(null);
+  const [steps, setSteps] = useState<readonly StoryStep[]>([]);
+  const stepEndMs = useRef(0);
   const [failure, setFailure] = useState<string | null>(null);
   const queue = useRef<{ readonly api: Remote<PlaygroundApi>; last: Promise<unknown> }>(null);
   const send = useCallback<Send>(async (call) => {
@@ -26,7 +32,12 @@ export function usePlayground(link: PlaygroundLink, isPaused: boolean): RunningP
     if (current === null) return undefined;
     const result = current.last.then(async () => {
       const value = await call(current.api);
-      setView(await current.api.view());
+      const [view, step] = await Promise.all([current.api.view(), current.api.takeStep()]);
+      setView(view);
+      if (step !== null) {
+        setSteps((earlier) => [...earlier.slice(-1), step]);
+        stepEndMs.current = performance.now() + slowMotion(step, undefined).durationMs;
+      }
       return value;
     });
     current.last = result;
@@ -48,11 +59,13 @@ export function usePlayground(link: PlaygroundLink, isPaused: boolean): RunningP
     const timer = setInterval(async () => {
       // A hidden tab would use up the run's hour, and a slow device would collect a backlog of ticks.
       if (document.hidden || isWaiting) return;
+      // An election takes milliseconds, so the clock waits for the picture's slow motion.
+      if (performance.now() < stepEndMs.current) return;
       isWaiting = true;
       await send((api) => api.advance(TICK_MS));
       isWaiting = false;
     }, TICK_MS);
     return () => clearInterval(timer);
   }, [isTicking, send]);
-  return { view, failure, send };
+  return { view, steps, failure, send };
 }

@@ -27,7 +27,7 @@ export const isObserver = (run: EnsembleRun, { id }: Pick<MemberFrame, 'id'>): b
 
 export const isLeader = ({ id, leader }: MemberFrame): boolean => leader === id;
 
-export const epochAt = ({ logs }: EnsembleFrame, { id }: MemberFrame): number =>
+export const epochAt = ({ logs }: Pick<EnsembleFrame, 'logs'>, { id }: MemberFrame): number =>
   logs.servers[id - 1]?.currentEpoch ?? 0;
 
 export const cellOf = ({ logs }: EnsembleFrame, { id }: Pick<MemberFrame, 'id'>, zxid: Zxid): LogCell | null =>

@@ -4,7 +4,7 @@ import { PacketType } from '#29-zab/quorum-packets.js';
 import type { QuorumEntry } from '#simulator/cluster/ensemble/quorum-transcript.js';
 import type { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { isSessionTxn } from '#simulator/player/story/ensemble/members.js';
-import { arrowOf, entriesOf, isCut, type Located } from '#simulator/player/story/moment.js';
+import { arrowOf, entriesOf, isCut, type Located, type NetworkHistory } from '#simulator/player/story/moment.js';
 import type { Arrow } from '#simulator/player/story/story.js';
 
 const REPLIES: readonly number[] = [PacketType.ack, PacketType.ackEpoch, PacketType.commit, PacketType.upToDate];
@@ -21,7 +21,7 @@ export const quorumPackets = (run: EnsembleRun, ...types: number[]): Located<Quo
   entriesOf(run, 'quorum').filter(({ entry }) => types.includes(entry.type));
 
 /** Labels each packet with its type: `PROPOSAL`. */
-export const quorumArrows = (run: EnsembleRun, packets: readonly Located<QuorumEntry>[]): Arrow[] =>
+export const quorumArrows = (run: NetworkHistory, packets: readonly Located<QuorumEntry>[]): Arrow[] =>
   packets.map((packet) => {
     const { type, text } = packet.entry;
     const [name = ''] = text.split(' ');

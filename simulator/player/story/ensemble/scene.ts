@@ -27,7 +27,7 @@ export function ensembleScene(run: EnsembleRun, index: number): Scene {
       name: nameOf(member),
       label: nameOf(member),
       kind: 'server',
-      ...roleOf(run, frame, member),
+      ...roleOf(frame, member, isObserver(run, member)),
     } as const;
     if (frame.servers.length > 1) return { ...card, heading: 'log', rows: logRows(run, frame, member) };
     return { ...card, heading: 'znodes', rows: member.view === null ? [] : znodeRows(member.view) };
@@ -36,7 +36,11 @@ export function ensembleScene(run: EnsembleRun, index: number): Scene {
   return { cards: [...servers, ...clients], links: linksAt(run, index) };
 }
 
-function roleOf(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): Pick<Card, 'state' | 'status'> {
+export function roleOf(
+  frame: Pick<EnsembleFrame, 'servers' | 'logs' | 'paused'>,
+  member: MemberFrame,
+  observes: boolean,
+): Pick<Card, 'state' | 'status'> {
   if (member.state === 'down') return { state: 'down', status: 'down' };
   if (frame.paused.includes(nameOf(member))) return { state: 'paused', status: 'paused' };
   if (frame.servers.length === 1 && !member.isServing) return { state: 'waiting', status: 'starting' };
@@ -45,7 +49,7 @@ function roleOf(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): Pi
     return { state: 'waiting', status: isLeader(member) ? 'elected' : `joins zoo${member.leader}` };
   if (frame.servers.length === 1) return { state: 'normal', status: 'ZooKeeper' };
   if (isLeader(member)) return { state: 'leader', status: `leader, epoch ${epochAt(frame, member)}` };
-  return { state: 'normal', status: `${isObserver(run, member) ? 'observes' : 'follows'} zoo${member.leader}` };
+  return { state: 'normal', status: `${observes ? 'observes' : 'follows'} zoo${member.leader}` };
 }
 
 /** The last transaction of the setup and those after it, except the ones that open and close sessions. */
@@ -72,7 +76,7 @@ function logRows(run: EnsembleRun, frame: EnsembleFrame, member: MemberFrame): R
 }
 
 /** @param isSafe whether a quorum has it on disk, in which case a server may commit it before its own fsync */
-function describeCell(
+export function describeCell(
   { storage, isCommitted }: LogCell,
   wasDurable: boolean,
   isSafe: boolean,

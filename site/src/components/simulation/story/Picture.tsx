@@ -21,6 +21,8 @@ import { useElapsedMs } from './use-elapsed';
 interface Props {
   readonly steps: readonly StoryStep[];
   readonly index: number;
+  /** The steps that decide the cards' places and sizes, for a run whose steps are not known in advance. */
+  readonly layout?: readonly StoryStep[];
   /** Without it, the links cannot be clicked. */
   readonly onLinkClick?: (link: Link) => void;
   /** Shows only how the step ends. */
@@ -29,8 +31,15 @@ interface Props {
   readonly shownRef?: Ref<Instant | undefined>;
 }
 
-export default function Picture({ steps, index, onLinkClick, isStill = false, shownRef }: Props): ReactNode {
-  const placement = useMemo(() => placeCards(steps), [steps]);
+export default function Picture({
+  steps,
+  index,
+  layout = steps,
+  onLinkClick,
+  isStill = false,
+  shownRef,
+}: Props): ReactNode {
+  const placement = useMemo(() => placeCards(layout), [layout]);
   const [step, previous] = [steps[index], steps[index - 1]];
   const motion = useMemo(() => step && slowMotion(step, previous), [step, previous]);
   const elapsedMs = useElapsedMs(`${index} ${step?.frame}`, isStill ? 0 : (motion?.durationMs ?? 0));
@@ -44,7 +53,7 @@ export default function Picture({ steps, index, onLinkClick, isStill = false, sh
   const { cards } = scene;
   const arrows = routes.arrows.filter(({ message }) => progressOf(message) > 0);
   const labelOf = labelsOf(scene);
-  const isNumbered = routes.arrows.some(({ turn }) => turn > 0);
+  const isNumbered = routes.arrows.some(({ turn }) => turn > 0) && step.arrows.filter(({ label }) => label).length > 1;
   return (
     <div className={styles.picture} style={{ '--aspect': WIDTH / placement.height } as CSSProperties} data-picture>
       <div className={styles.canvas}>

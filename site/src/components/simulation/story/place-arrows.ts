@@ -73,9 +73,10 @@ export function placeArrows(placement: Placement, arrows: readonly Arrow[], mark
   const numberWidth = turns.some((turn) => turn > 0) ? NUMBER_WIDTH : 0;
   const labeledTurns = new Set<number>();
   return routed.map((arrow) => {
+    if (arrow.label === '') return { ...arrow, labelBox: null };
     const width = Math.min(MAX_LABEL_WIDTH, estimateWidth(arrow.label) + LABEL_PADDING + numberWidth);
     const { box, cost } = placeLabel(arrow.path, width, { taken, lines, height: placement.height });
-    if (arrow.label === '' || (cost >= FAR_COST && labeledTurns.has(arrow.turn))) return { ...arrow, labelBox: null };
+    if (cost >= FAR_COST && labeledTurns.has(arrow.turn)) return { ...arrow, labelBox: null };
     taken.push({ ...box, width: width + 3, height: LABEL_HEIGHT + 3 });
     labeledTurns.add(arrow.turn);
     return { ...arrow, labelBox: box };
