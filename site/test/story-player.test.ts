@@ -91,7 +91,7 @@ describeSite('a story', (site) => {
 
   test("has the picture, caption and controls of its packets on a small phone's screen too", async () => {
     await site.visit(`${CHAPTER}?run=leader-failover&seed=7&step=12`, { viewport: SMALL_PHONE }, async (page) => {
-      const picture = await panelOf(page).locator('[data-topology]').boundingBox();
+      const picture = await panelOf(page).locator('[data-picture]').boundingBox();
       const controls = await button(panelOf(page), 'Step forward').boundingBox();
       const navbar = await page.locator('.navbar').boundingBox();
       if (picture === null || controls === null || navbar === null) throw new Error('a part is not visible');

@@ -6,8 +6,8 @@ import SequenceDiagram from '../../components/simulation/SequenceDiagram';
 import panel from '../../components/simulation/styles.module.css';
 import Tabs, { type Tab } from '../../components/simulation/Tabs';
 import Logs from '../../components/simulation/views/Logs';
+import Network from '../../components/simulation/views/Network';
 import { sessionTabs } from '../../components/simulation/views/session-tabs';
-import Topology from '../../components/simulation/views/Topology';
 import Tree from '../../components/simulation/views/Tree';
 import Votes from '../../components/simulation/views/Votes';
 import { machinesOf } from './visible-steps';
@@ -48,7 +48,7 @@ export default function RunViews({ recording, visible, cursor, onSeek }: Props):
       <div className={panel.stateViews}>
         <div className={panel.pane}>
           <p className={panel.paneTitle}>Network</p>
-          <Topology
+          <Network
             servers={hasServers ? state.servers : lanes}
             clients={clients}
             frame={frame}

@@ -8,9 +8,9 @@ import styles from '../styles.module.css';
 import Tabs, { type Tab } from '../Tabs';
 import type { Action, Run } from '../use-run';
 import Logs from '../views/Logs';
+import Network from '../views/Network';
 import { Chunks, Files } from '../views/StandaloneViews';
 import { sessionTabs } from '../views/session-tabs';
-import Topology from '../views/Topology';
 import Tree, { type Replicas } from '../views/Tree';
 import Votes from '../views/Votes';
 import type { RunDiagram } from './diagram-of-run';
@@ -40,7 +40,7 @@ export default function StateViews(props: Props): ReactNode {
             <Tree replicas={replicaOf(run.frames[cursor])} previous={replicaOf(run.frames[cursor - 1])} />
           </section>
         ) : (
-          <Topology
+          <Network
             servers={diagram.servers}
             entries={diagram.entries}
             clients={run.world === 'ensemble' ? clientsOf(run, cursor) : []}
@@ -128,7 +128,7 @@ function NodeList({
           <b>{name}</b>
           <span className={clsx(styles.doing, !isRunning && styles.isDown)}>
             {status}
-            {isPartitioned && <em className={styles.isDown}> isolated</em>}
+            {isPartitioned && <em className={styles.isDown}> partitioned</em>}
           </span>
         </li>
       ))}
