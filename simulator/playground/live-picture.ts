@@ -10,8 +10,8 @@ import { packetArrow } from '#simulator/player/story/clients.js';
 import { nameOf } from '#simulator/player/story/ensemble/members.js';
 import { quorumArrows } from '#simulator/player/story/ensemble/packets.js';
 import { describeCell, roleOf } from '#simulator/player/story/ensemble/scene.js';
-import { arrowOf, isCut, linkAt } from '#simulator/player/story/moment.js';
-import type { Arrow, Card, Row, Scene, Snapshot, StoryStep } from '#simulator/player/story/story.js';
+import { arrowOf, isCut, linkAt, linksAmong } from '#simulator/player/story/moment.js';
+import type { Arrow, Card, PictureStep, Row, Scene, Snapshot } from '#simulator/player/story/story.js';
 import { EnsembleLogs } from '#simulator/player/views/ensemble-logs.js';
 import { ServerViewer } from '#simulator/player/views/server-view.js';
 import type { Terminal } from '#simulator/playground/terminal.js';
@@ -51,7 +51,7 @@ export class LivePicture {
   }
 
   /** What has happened since the previous call; null if there is nothing to show. The first step is only a scene. */
-  takeStep(): StoryStep | null {
+  takeStep(): PictureStep | null {
     const isFirst = this.snapshots.length === 0;
     const { network, nowMs } = this.zoo.simulation;
     const end = this.capture(nowMs);
@@ -72,8 +72,7 @@ export class LivePicture {
     const arrows = [...new Map(shown.filter(stays).map((arrow) => [`${arrow.from} ${arrow.to}`, arrow])).values()];
     const replay = { snapshots, traffic: shown.filter((message) => !message.isLost && !arrows.includes(message)) };
     this.hasArrows = arrows.length > 0;
-    const caption = { kind: 'live', what: '', why: '', focus: [], entryIndex: -1 };
-    return { ...caption, frame: this.stepCount++, scene: end.scene, arrows, replay };
+    return { focus: [], frame: this.stepCount++, scene: end.scene, arrows, replay };
   }
 
   private capture(atMs: number): Snapshot {
@@ -120,17 +119,12 @@ export class LivePicture {
         rows: this.rowsOf(index),
       };
     });
-    const serverLinks = serverCards.flatMap((a, index) =>
-      serverCards
-        .slice(index + 1)
-        .map((b) => linkAt(simulation.network, a.name, b.name, a.state !== 'down' && b.state !== 'down')),
-    );
     const shellLinks = this.terminals.flatMap((terminal) =>
       serverCards.map(({ name }) => linkAt(simulation.network, terminal.machine.name, name, name === terminal.server)),
     );
     return {
       cards: [...serverCards, ...this.terminals.map((each) => this.shellCard(each))],
-      links: [...serverLinks, ...shellLinks.filter(({ state }) => state !== 'idle')],
+      links: [...linksAmong(simulation.network, serverCards), ...shellLinks.filter(({ state }) => state !== 'idle')],
     };
   }
 

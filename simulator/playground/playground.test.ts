@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { StoryStep } from '#simulator/player/story/story.js';
+import type { PictureStep } from '#simulator/player/story/story.js';
 import { exercises, stepsTaken } from '#simulator/playground/exercises.js';
 import { Playground } from '#simulator/playground/playground.js';
 import {
@@ -100,7 +100,7 @@ describe('the exercises', () => {
 });
 
 describe('the picture', () => {
-  async function stepOf(...actions: string[]): Promise<StoryStep | null> {
+  async function stepOf(...actions: string[]): Promise<PictureStep | null> {
     const playground = await play();
     for (const action of actions) {
       playground.picture.takeStep();

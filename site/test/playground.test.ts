@@ -67,8 +67,8 @@ describeSite('the Playground', (site) => {
 
   test('completes, changes servers, and opens the packets of a command', async () => {
     await site.visit('/playground/', { viewport: PHONE }, async (page) => {
-      await page.getByLabel('Servers that w1 knows').selectOption('only zoo3');
-      await logOf(page, 'w1').getByText('connect zoo3:2181').waitFor();
+      await type(page, 'w1', 'connect zoo3');
+      await page.getByRole('heading', { name: 'w1 on zoo3' }).waitFor();
       await inputOf(page, 'w1').fill('tree /zookeeper/q');
       await inputOf(page, 'w1').press('Tab');
       await expect.poll(() => inputOf(page, 'w1').inputValue()).toBe('tree /zookeeper/quota');
@@ -107,8 +107,8 @@ describeSite('the Playground', (site) => {
 
   test("leads a shell whose only server is dead to a new session, and links an exercise's lesson", async () => {
     await site.visit('/playground/?do=0+kill+zoo1&at=20000', { viewport: PHONE }, async (page) => {
-      await page.getByPlaceholder('Choose "all servers"').waitFor();
-      await page.getByLabel('Servers that w1 knows').selectOption('all servers');
+      await page.getByPlaceholder('Type connect zoo2,zoo3').waitFor();
+      await type(page, 'w1', 'connect zoo2,zoo3');
       await page.getByRole('heading', { name: /^w1 on zoo[23]$/ }).waitFor();
       for (const { title, steps, section } of exercises.values()) {
         await page.getByRole('link', { name: title }).click();

@@ -134,6 +134,12 @@ export const linkAt = (frame: Network, from: string, to: string, isConnected: bo
   state: isCut(frame, from, to) ? 'cut' : isConnected ? 'connected' : 'idle',
 });
 
+/** A link for each pair of servers. */
+export const linksAmong = (frame: Network, servers: readonly { name: string; state?: string | undefined }[]): Link[] =>
+  servers.flatMap((a, index) =>
+    servers.slice(index + 1).map((b) => linkAt(frame, a.name, b.name, a.state !== 'down' && b.state !== 'down')),
+  );
+
 /** A message counts as lost if it never arrives, or if a partition holds it back. */
 export function arrowOf(
   run: NetworkHistory,

@@ -2,7 +2,7 @@
 
 import { byCount, listNames } from '#simulator/player/captions/phrases.js';
 import type { BaseFrame } from '#simulator/player/stepped-run.js';
-import { isCut, linkAt } from '#simulator/player/story/moment.js';
+import { isCut, linksAmong } from '#simulator/player/story/moment.js';
 import type { Link } from '#simulator/player/story/story.js';
 import type { FinalState } from '#simulator/player/story/tell-story.js';
 
@@ -61,11 +61,8 @@ export class ClusterView<Server> {
 
   get links(): Link[] {
     const { nameOf, isRunning } = this.traits;
-    return this.servers.flatMap((a, position) =>
-      this.servers
-        .slice(position + 1)
-        .map((b) => linkAt(this.frame, nameOf(a), nameOf(b), isRunning(a) && isRunning(b))),
-    );
+    const servers = this.servers.map((each) => ({ name: nameOf(each), state: isRunning(each) ? 'up' : 'down' }));
+    return linksAmong(this.frame, servers);
   }
 
   /** The running voters that this server can reach, including itself. */

@@ -31,6 +31,9 @@ export interface StoryStep extends Caption {
   readonly replay?: Replay;
 }
 
+/** What the picture needs of a step. */
+export type PictureStep = Pick<StoryStep, 'frame' | 'scene' | 'arrows' | 'focus' | 'replay'>;
+
 /** The part of a run between two steps, which the picture plays in slow motion. */
 export interface Replay {
   /** Oldest first. The last one has the step's own scene. */

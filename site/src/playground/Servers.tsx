@@ -1,5 +1,5 @@
 /** The servers with their network and the buttons that break them, and the znodes and sessions that they hold. */
-import type { Link, StoryStep } from '@simulator/player/story/story.js';
+import type { Link, PictureStep } from '@simulator/player/story/story.js';
 import type { MachineState, PlaygroundView } from '@simulator/playground/playground.js';
 import { type Action, PAUSE_MS, SHELLS } from '@simulator/playground/playground-link.js';
 import { type ReactNode, useState } from 'react';
@@ -10,7 +10,7 @@ import styles from './playground.module.css';
 
 interface Props {
   readonly view: PlaygroundView;
-  readonly steps: readonly StoryStep[];
+  readonly steps: readonly PictureStep[];
   readonly onAct: (action: Action) => void;
 }
 

@@ -26,9 +26,8 @@ export default function Terminal({ shell, view, onAct, complete, onPackets }: Pr
     <section className={styles.terminal} aria-label={`Shell ${name}`}>
       <header>
         <h2>
-          {name} <small>{shell.server === null ? 'no server' : `on ${shell.server}`}</small>
+          {name} {shell.server === null ? 'has no server' : `on ${shell.server}`}
         </h2>
-        <ServerChoice shell={shell} view={view} act={act} />
         <FaultButtons machine={shell} onAct={onAct} />
       </header>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be keyboard-focusable */}
@@ -74,29 +73,6 @@ function hintOf(shell: ShellState, { sessions }: PlaygroundView): string {
   if (server !== null) return isBusy ? 'Waiting …' : 'Type a command';
   if (isPartitioned) return 'Heal the partition';
   if (available.length === 0) return 'No server is available';
-  if (!available.some((each) => host.includes(each))) return 'Choose "all servers"';
+  if (!available.some((each) => host.includes(each))) return `Type connect ${available.join()}`;
   return !isBusy && /\((LOST|CLOSED)\)/.test(prompt ?? '') ? 'No session: type connect' : 'Connecting …';
-}
-
-type ChoiceProps = Pick<Props, 'shell' | 'view'> & { readonly act: (kind: Action['kind'], text?: string) => void };
-
-/** Types the `connect` command for the reader, which opens a new session. */
-function ServerChoice({ shell: { name, host, isRunning, isBusy }, view: { servers }, act }: ChoiceProps): ReactNode {
-  const labels = new Map(servers.map((server) => [`${server.name}:2181`, `only ${server.name}`]));
-  if (servers.length > 1) labels.set([...labels.keys()].join(), 'all servers');
-  if (!labels.has(host)) labels.set(host, host);
-  const connect = (to: string): void => {
-    if (isBusy) act('interrupt');
-    if (isRunning) act('type', `connect ${to}`);
-    else act('start', to);
-  };
-  return (
-    <select aria-label={`Servers that ${name} knows`} value={host} onChange={({ target }) => connect(target.value)}>
-      {[...labels].map(([value, label]) => (
-        <option key={value} value={value}>
-          {label}
-        </option>
-      ))}
-    </select>
-  );
 }

@@ -1,5 +1,5 @@
 /** A React hook that runs the Playground in a worker, and lets its time pass. */
-import type { StoryStep } from '@simulator/player/story/story.js';
+import type { PictureStep } from '@simulator/player/story/story.js';
 import type { PlaygroundView } from '@simulator/playground/playground.js';
 import type { PlaygroundLink } from '@simulator/playground/playground-link.js';
 import { type Remote, wrap } from 'comlink';
@@ -14,7 +14,7 @@ interface RunningPlayground {
   /** Null until the link's actions have been repeated. */
   readonly view: PlaygroundView | null;
   /** The step that the picture plays, after the one before it. */
-  readonly steps: readonly StoryStep[];
+  readonly steps: readonly PictureStep[];
   readonly failure: string | null;
   readonly send: Send;
 }
@@ -23,7 +23,7 @@ const TICK_MS = 200;
 
 export function usePlayground(link: PlaygroundLink, isPaused: boolean): RunningPlayground {
   const [view, setView] = useState<PlaygroundView | null>(null);
-  const [steps, setSteps] = useState<readonly StoryStep[]>([]);
+  const [steps, setSteps] = useState<readonly PictureStep[]>([]);
   const stepEndMs = useRef(0);
   const [failure, setFailure] = useState<string | null>(null);
   const queue = useRef<{ readonly api: Remote<PlaygroundApi>; last: Promise<unknown> }>(null);

@@ -1,5 +1,5 @@
 /** The worker that holds one run of the Playground. A run disables the global clock, which would break the page. */
-import type { StoryStep } from '@simulator/player/story/story.js';
+import type { PictureStep } from '@simulator/player/story/story.js';
 import { Playground, type PlaygroundView } from '@simulator/playground/playground.js';
 import type { Action, PlaygroundLink } from '@simulator/playground/playground-link.js';
 import type { CommandCall } from '@simulator/playground/terminal.js';
@@ -15,7 +15,7 @@ const api = {
   act: (action: Action): ReturnType<Playground['act']> => playground.act(action),
   packetsOf: (call: CommandCall): ReturnType<Playground['packetsOf']> => playground.packetsOf(call),
   view: (): PlaygroundView => playground.view(),
-  takeStep: (): StoryStep | null => playground.picture.takeStep(),
+  takeStep: (): PictureStep | null => playground.picture.takeStep(),
 };
 
 export type PlaygroundApi = typeof api;

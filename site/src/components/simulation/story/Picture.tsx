@@ -1,6 +1,6 @@
 /** Plays one step of a story, and stops on its scene. It needs no simulator, so the server can render that scene. */
 import { formatDuration } from '@simulator/player/captions/phrases.js';
-import type { Arrow, Card, Link, Scene, StoryStep } from '@simulator/player/story/story.js';
+import type { Arrow, Card, Link, PictureStep, Scene } from '@simulator/player/story/story.js';
 import clsx from 'clsx';
 import { type CSSProperties, type KeyboardEvent, type ReactNode, type Ref, useImperativeHandle, useMemo } from 'react';
 import { type Box, distance, estimateWidth, type Path, type Point, pointAt, WIDTH } from './geometry';
@@ -19,10 +19,10 @@ import { type Instant, type SlowMotion, slowMotion } from './slow-motion';
 import { useElapsedMs } from './use-elapsed';
 
 interface Props {
-  readonly steps: readonly StoryStep[];
+  readonly steps: readonly PictureStep[];
   readonly index: number;
   /** The steps that decide the cards' places and sizes, for a run whose steps are not known in advance. */
-  readonly layout?: readonly StoryStep[];
+  readonly layout?: readonly PictureStep[];
   /** Without it, the links cannot be clicked. */
   readonly onLinkClick?: (link: Link) => void;
   /** Shows only how the step ends. */
@@ -119,7 +119,7 @@ export default function Picture({
 }
 
 /** Routing takes too long to repeat at every frame of the screen. */
-function routesOf(placement: Placement, step: StoryStep): { of: Route; arrows: PlacedArrow[] } {
+function routesOf(placement: Placement, step: PictureStep): { of: Route; arrows: PlacedArrow[] } {
   const paths = new Map<string, Path>();
   const of: Route = (ends, shift = 0) => {
     const key = `${ends.from} ${ends.to} ${shift}`;
@@ -245,7 +245,7 @@ const labelsOf =
     cards.find((card) => card.name === name)?.label ?? name;
 
 /** How the step ends, in words. */
-function describe({ scene, arrows }: StoryStep, motion: SlowMotion): string {
+function describe({ scene, arrows }: PictureStep, motion: SlowMotion): string {
   const { countdowns } = motion.at(Number.POSITIVE_INFINITY);
   const labelOf = labelsOf(scene);
   const describeCard = ({ label, state, status, heading, rows }: Card): string => {

@@ -1,5 +1,5 @@
 /** Gives each machine one place and size for a whole story, so that nothing jumps from step to step. */
-import type { Card, StoryStep } from '@simulator/player/story/story.js';
+import type { Card, PictureStep } from '@simulator/player/story/story.js';
 import { type Box, countHidden, estimateWidth, lengthOf, overlapArea, pathBetween, WIDTH } from './geometry';
 
 export interface CardBox extends Box {
@@ -27,7 +27,7 @@ type Size = Omit<CardBox, 'x' | 'y'>;
 /** A place for a client. `side` says whether its card hangs below `y` (1) or stands on it (-1). */
 type Slot = readonly [x: number, y: number, side: -1 | 1];
 
-export function placeCards(steps: readonly StoryStep[]): Placement {
+export function placeCards(steps: readonly PictureStep[]): Placement {
   const cards = steps[0]?.scene.cards ?? [];
   const namesOf = (kind: Card['kind']): string[] => cards.filter((card) => card.kind === kind).map(({ name }) => name);
   const [servers, clients] = [namesOf('server'), namesOf('client')];
@@ -172,7 +172,7 @@ function costOf(boxes: Boxes, pairs: readonly string[][]): number {
 }
 
 /** The pairs of machines that have a link or an arrow at any step. */
-function pairsOf(steps: readonly StoryStep[]): string[][] {
+function pairsOf(steps: readonly PictureStep[]): string[][] {
   const pairs = steps
     .flatMap(({ scene, arrows }) => [...scene.links, ...arrows])
     .map(({ from, to }) => [from, to].sort());

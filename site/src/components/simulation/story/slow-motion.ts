@@ -2,7 +2,7 @@
  * Plays a step in slow motion. A message takes less than a millisecond and a timeout takes seconds, so each gets the time
  * that the eye needs. Their order is always that of the run.
  */
-import type { Arrow, Card, Scene, Snapshot, StoryStep, Timeout } from '@simulator/player/story/story.js';
+import type { Arrow, Card, PictureStep, Scene, Snapshot, Timeout } from '@simulator/player/story/story.js';
 
 /** What the picture shows at one instant. */
 export interface Instant {
@@ -46,7 +46,7 @@ interface Cue {
 
 type Flights = Map<Arrow, { readonly startMs: number; readonly endMs: number }>;
 
-export function slowMotion(step: StoryStep, previous: StoryStep | undefined): SlowMotion {
+export function slowMotion(step: PictureStep, previous: PictureStep | undefined): SlowMotion {
   const { snapshots = [], traffic = [] } = step.replay ?? {};
   const last = snapshots.at(-1) ?? { frame: step.frame, atMs: 0, scene: step.scene, timeouts: [] };
   const { cues, flights } = schedule(eventsOf(snapshots, [...step.arrows, ...traffic]), snapshots[0] ?? last);

@@ -2,8 +2,8 @@
 import type { DiagramEntry } from '@simulator/player/diagram-entries.js';
 import type { LinkAction } from '@simulator/player/links.js';
 import type { BaseFrame } from '@simulator/player/stepped-run.js';
-import { isCut, linkAt } from '@simulator/player/story/moment.js';
-import type { Arrow, Card, Link, StoryStep } from '@simulator/player/story/story.js';
+import { isCut, linkAt, linksAmong } from '@simulator/player/story/moment.js';
+import type { Arrow, Card, Link, PictureStep } from '@simulator/player/story/story.js';
 import type { Lane } from '@simulator/player/views/lanes.js';
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
@@ -26,38 +26,20 @@ interface Props {
 const CARD_STATES = { down: 'down', leading: 'leader', following: 'normal' } as const;
 
 export default function Network({ servers, clients, frame, entries, activeIndex, onAct }: Props): ReactNode {
-  const cardOf = (kind: Card['kind'], { name, label, state, status = '' }: Lane): Card => {
-    return {
-      name,
-      label,
-      kind,
-      status,
-      heading: '',
-      rows: [],
-      state: state ? CARD_STATES[state] : status && kind === 'server' ? 'waiting' : 'normal',
-    };
+  const cardOf = (kind: Card['kind'], { name, label, state: role, status = '' }: Lane): Card => {
+    const state = role ? CARD_STATES[role] : status && kind === 'server' ? 'waiting' : 'normal';
+    return { name, label, kind, state, status, heading: '', rows: [] };
   };
   const cards = [
     ...servers.map((lane) => cardOf('server', lane)),
     ...clients.map(({ name }) => cardOf('client', { name, label: name, status: 'client' })),
   ];
   const links = [
-    ...servers.flatMap((a, index) =>
-      servers.slice(index + 1).map((b) => linkAt(frame, a.name, b.name, a.state !== 'down' && b.state !== 'down')),
-    ),
+    ...linksAmong(frame, servers),
     ...clients.map(({ name, server, isConnected }) => linkAt(frame, name, server, isConnected)),
   ];
   const arrows = arrowsInFlight(entries, frame, activeIndex);
-  const step: StoryStep = {
-    kind: 'frame',
-    what: '',
-    why: '',
-    frame: 0,
-    focus: [],
-    entryIndex: -1,
-    scene: { cards, links },
-    arrows,
-  };
+  const step: PictureStep = { frame: 0, focus: [], scene: { cards, links }, arrows };
   const toggle = ({ from, to, state }: Link): void =>
     onAct?.({ kind: state === 'cut' ? 'heal link' : 'cut link', from, to });
   return (
