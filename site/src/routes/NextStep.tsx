@@ -29,14 +29,13 @@ export default function NextStep({ stepId, isAfterStep = false, fallback }: Prop
           I have finished {stepId === EVENING ? 'the evening' : stepId.startsWith('lab') ? 'this lab' : 'this page'}
         </label>
       )}
-      {chosen === null ? (
+      {chosen && <RouteStatus route={chosen} stepId={stepId} />}
+      {!chosen && fallback && (
         <p className={styles.status}>
           <span>
             <Link to={ROUTES_URL}>Choose a route</Link>, and the site offers the next step on it.
           </span>
         </p>
-      ) : (
-        <RouteStatus route={chosen} stepId={stepId} />
       )}
       {index < 0 && fallback ? (
         fallback
