@@ -77,7 +77,7 @@ export const stories: readonly StoryEntry[] = [
     title: 'The acknowledged write that was lost',
     description: 'Five servers should survive two crashes. How can a bug in ZooKeeper 3.9.5 lose a write anyway?',
     chapter: '17-leader',
-    cover: 6,
+    cover: 7,
   },
 ];
 

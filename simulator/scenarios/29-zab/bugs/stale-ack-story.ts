@@ -22,6 +22,8 @@ export const staleAckStory: StoryPlan<EnsembleRun> = {
     const path = pathOf(run, run.calls[0]);
     const [first, second] = only(faults(run), 'partition');
     const copyOf = (name: string) => only(path, 'first-copy', 'ack').find(({ focus }) => focus.includes(name));
+    // Five cards leave no room for its arrows beside the proposal's.
+    const request = only(path, 'request').map((moment) => ({ ...moment, arrows: [] }));
     const [commit] = only(path, 'commit');
     // Without the ACK of NEWLEADER, which would look like a second ACK of the write.
     const [truncated] = only(synchronizations(run), 'truncated').map((moment) => ({
@@ -30,7 +32,7 @@ export const staleAckStory: StoryPlan<EnsembleRun> = {
     }));
     return [
       ...scripted(run, 'The leader still has a quorum, but every write now needs both zoo1 and the slow zoo4.', first),
-      ...together(run, ...only(path, 'request', 'proposal')),
+      ...together(run, ...request, ...only(path, 'proposal')),
       ...scripted(
         run,
         "With the leader's own, that makes two ACKs. A commit takes three, so the leader waits for zoo4.",

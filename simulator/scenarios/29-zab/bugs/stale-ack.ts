@@ -18,7 +18,7 @@ export const staleAck: EnsembleStory = {
   description:
     'zoo1 acknowledges batch=8, reconnects, and has to discard it. Just after zoo4 has acknowledged it too, zoo4 and zoo5 lose power.',
   servers: 5,
-  clients: { w1: 5 },
+  clients: { w1: 4 },
   ...bugChoice('reproduced with 3.9.5'),
   story: staleAckStory,
   async run({ zoo, client, wait, untilAgreed, narrate }) {
