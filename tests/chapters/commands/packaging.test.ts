@@ -74,7 +74,8 @@ test('installs no dependencies', () => {
 });
 
 test('installs without install scripts or warnings', () => {
-  expect(packed.warnings).toBe('');
+  // Newer versions of npm also warn about the machine's own settings.
+  expect(packed.warnings.replace(/^npm warn Unknown (env|user|global) config .*\n/gm, '')).toBe('');
   // Not every npm version warns about install scripts.
   for (const script of ['preinstall', 'install', 'postinstall', 'prepare']) {
     expect(Object.keys(manifest.scripts)).not.toContain(script);
