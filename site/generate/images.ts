@@ -45,6 +45,7 @@ async function drawImages(): Promise<void> {
   const page = await browser.newPage({ viewport: { width: 1200, height: 1200 }, reducedMotion: 'reduce' });
   for (const { url, file, picture } of previews) {
     await page.goto(server.url + url);
+    await page.locator('html[data-has-hydrated="true"]').waitFor();
     await page
       .locator(picture)
       .first()

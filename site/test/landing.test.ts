@@ -123,7 +123,7 @@ describeSite('the landing page', (site) => {
       await skipReadingTime(page);
       await button(page, 'Kill the leader').click();
       await caption(page, /none of them was lost\. zoo2 leads, and zoo3 is down/).waitFor();
-      expect(await page.locator('[data-card="zoo2"]').textContent()).toMatch(/epoch 2.*batch=1\d/);
+      expect(await page.locator('[data-live-ensemble] [data-card="zoo2"]').textContent()).toMatch(/epoch 2.*batch=1\d/);
 
       await button(page, 'Kill the leader').click();
       await caption(page, 'No quorum').waitFor();

@@ -26,7 +26,8 @@ export default function LabPage({ data }: { readonly data: LabData }): ReactNode
       <main className={styles.page}>
         <h1>{title}</h1>
         <p>
-          Read <Link to={taskHref}>the task</Link> first, and consult <Link to={chapterHref}>the chapter</Link> as needed.{' '}
+          Read <Link to={taskHref}>the task</Link> first, and consult <Link to={chapterHref}>the chapter</Link> as
+          needed.{' '}
           {hasSlowStarter(manifest) ? (
             'The file is correct, but slow. Run the checks, find the bottleneck in the timeline, and remove it.'
           ) : (
