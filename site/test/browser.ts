@@ -6,7 +6,13 @@ import { type BrowserContext, chromium, type Locator, type Page } from 'playwrig
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { type StaticServer, serveDirectory } from '../../scripts/site/static-server.node.js';
 import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
-import { assertInstalled, chromiumBinary, peers, peersAreRequired } from '../../tests/peers/peers.node.js';
+import {
+  assertInstalled,
+  chromiumArgs,
+  chromiumBinary,
+  peers,
+  peersAreRequired,
+} from '../../tests/peers/peers.node.js';
 
 const axeFile = fileURLToPath(new URL('../node_modules/axe-core/axe.min.js', import.meta.url));
 
@@ -62,8 +68,7 @@ function startSite(serve: () => Promise<StaticServer>): Site {
   beforeAll(async () => {
     assertInstalled(peers.chromium);
     server = await serve();
-    // Chromium cannot use its sandbox as root. It loads only our own pages.
-    const args = ['--disable-gpu', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])];
+    const args = ['--disable-gpu', ...chromiumArgs];
     // All visits share one tab of a temporary profile: a new context costs seconds of CPU time, and has no scripts cached.
     context = await chromium.launchPersistentContext('', { executablePath: chromiumBinary, args });
     tab = context.pages()[0] ?? (await context.newPage());

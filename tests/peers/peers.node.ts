@@ -26,6 +26,8 @@ export const cClientBinary = '/usr/lib/zookeeper/bin/cli_mt';
 /** An absolute path, because another python3 earlier in PATH would not see Debian's packages. */
 export const systemPython = '/usr/bin/python3';
 export const chromiumBinary = '/usr/bin/chromium';
+/** Chromium cannot use its sandbox as root. It loads only our own pages. */
+export const chromiumArgs: readonly string[] = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
 
 export const collectdBinary = '/usr/sbin/collectd';
 export const collectdPlugins = '/usr/lib/collectd';

@@ -223,6 +223,14 @@ export class EnsembleUnderTest implements AsyncDisposable {
     return pauseProcess(this.pidOf(id));
   }
 
+  /** Whether one of the member's transaction logs contains the text, such as a path or a znode's data. */
+  hasLogged(id: number, text: string): boolean {
+    const directory = join(this.member(id).dataDir, 'version-2');
+    return readdirSync(directory).some(
+      (name) => name.startsWith('log.') && readFileSync(join(directory, name)).includes(text),
+    );
+  }
+
   /** Returns the logs of the running processes. */
   logText(...ids: readonly number[]): string {
     const selectedIds = ids.length === 0 ? [...this.running.keys()] : ids;

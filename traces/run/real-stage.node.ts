@@ -1,5 +1,5 @@
 /** Runs a scenario's script on real processes, which a `Launcher` starts. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -228,10 +228,7 @@ export class RealStage implements Stage, AsyncDisposable {
   }
 
   hasLogged(id: number, text: string): boolean {
-    const directory = join(this.ensemble.member(id).dataDir, 'version-2');
-    return this.dataFiles(id).some(
-      (name) => name.startsWith('log.') && readFileSync(join(directory, name)).includes(text),
-    );
+    return this.ensemble.hasLogged(id, text);
   }
 
   async until(description: string, condition: () => boolean | Promise<boolean>): Promise<void> {

@@ -1,7 +1,5 @@
 /** What a deposed leader serves in read-only mode, in an ensemble of Zoowalk's servers and in one of Apache's. */
 
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
@@ -35,7 +33,7 @@ describeServers('a deposed leader in read-only mode', ({ name }) => {
       // Paused followers keep their connections, so the leader still proposes the write, but they never log it.
       await Promise.all(followers.map((id) => zoo.pause(id)));
       const write = writer.setData('/payout', 'batch=8').catch((error: unknown) => error);
-      await eventually('the leader has logged the write', () => hasLogged(zoo.member(leader).dataDir, 'batch=8'));
+      await eventually('the leader has logged the write', () => zoo.hasLogged(leader, 'batch=8'));
       await Promise.all(followers.map((id) => zoo.kill(id)));
       if (restart === 'after') {
         await zoo.kill(leader);
@@ -62,11 +60,4 @@ describeServers('a deposed leader in read-only mode', ({ name }) => {
 async function read(zoo: EnsembleUnderTest, id: number): Promise<string[]> {
   await using client = await connect(zoo.connectStringOf(id), { canBeReadOnly: true, log: SILENT_LOG });
   return [client.state, String((await client.getData('/payout')).data)];
-}
-
-function hasLogged(dataDir: string, data: string): boolean {
-  const directory = join(dataDir, 'version-2');
-  return readdirSync(directory).some(
-    (file) => file.startsWith('log.') && readFileSync(join(directory, file)).includes(data),
-  );
 }

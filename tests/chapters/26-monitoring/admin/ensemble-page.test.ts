@@ -10,7 +10,7 @@ import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-
 import { freePort } from '#runtime/node/free-port.node.js';
 import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
-import { chromiumBinary, peers } from '#tests/peers/peers.node.js';
+import { chromiumArgs, chromiumBinary, peers } from '#tests/peers/peers.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 
 async function start(): Promise<SimulatedEnsemble> {
@@ -139,8 +139,7 @@ describeWithPeers([peers.chromium], 'Chromium', () => {
     await server.listen(port, '127.0.0.1');
     onTestFinished(() => server.close());
 
-    // Chromium cannot use its sandbox as root. It loads only our own page.
-    const args = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
+    const args = [...chromiumArgs];
     const browser = await chromium.launch({ executablePath: chromiumBinary, args });
     onTestFinished(() => browser.close());
     const page = await browser.newPage();
