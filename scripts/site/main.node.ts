@@ -37,13 +37,14 @@ const buildCommand: Command = addCommand('build', 'build a site to publish, and 
 addCommand('serve', 'serve site/build', (args) => run('docusaurus', ['serve', ...args]));
 addCommand('test', 'check types, build under a base path, and run Vitest', async (args) => {
   await run('tsc', ['-p', '.']);
-  await build(testBuildDirectory, [], { ZOOWALK_SITE_BASE_URL: TEST_BASE_URL });
+  await buildForTests();
   await runTests(args);
 });
 addCommand('retest', 'run Vitest again on that build', runTests);
-addCommand('images', "redraw the preview images and the README's picture from the tests' build", () =>
-  run('tsx', ['generate/images.ts']),
-);
+addCommand('images', "redraw the preview images and the README's picture", async () => {
+  await buildForTests();
+  await run('tsx', ['generate/images.ts']);
+});
 addCommand('install', "only install the site's packages", async () => {});
 
 rejectSwallowedFlags(program, 'site');
@@ -79,6 +80,10 @@ async function build(outDir: string, docusaurusArgs: readonly string[], env: Nod
     await runStep(step as BuildStep, outDir, docusaurusArgs, { env });
   }
   console.log(`The site is in ${outDir}.`);
+}
+
+function buildForTests(): Promise<void> {
+  return build(testBuildDirectory, [], { ZOOWALK_SITE_BASE_URL: TEST_BASE_URL });
 }
 
 /** Only the pages are live. The other steps run once, beside the server. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { chromium, type Page } from 'playwright-core';
 import { serveDirectory } from '../../scripts/site/static-server.node';
 import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node';
-import { assertInstalled, chromiumBinary, peers } from '../../tests/peers/peers.node';
+import { assertInstalled, chromiumArgs, chromiumBinary, peers } from '../../tests/peers/peers.node';
 import { chapters, project } from '../book';
 import { readProjectFile } from '../project-file';
 import { previewOf } from '../src/preview-image';
@@ -37,10 +37,8 @@ function storyPreview(url: string, scenario: string, step: number): Preview {
 
 async function drawImages(): Promise<void> {
   assertInstalled(peers.chromium);
-  if (!existsSync(testBuildDirectory)) throw new Error('site/build-test is missing: run npm run site -- test first');
   const server = await serveDirectory(testBuildDirectory, TEST_BASE_URL);
-  // Chromium cannot use its sandbox as root. It loads only our own pages.
-  const args = ['--disable-lcd-text', ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])];
+  const args = ['--disable-lcd-text', ...chromiumArgs];
   const browser = await chromium.launch({ executablePath: chromiumBinary, args });
   const page = await browser.newPage({ viewport: { width: 1200, height: 1200 }, reducedMotion: 'reduce' });
   for (const { url, file, picture } of previews) {
@@ -52,12 +50,17 @@ async function drawImages(): Promise<void> {
       .evaluate(frame, picture === MAP);
     await save(page, '#preview', file);
   }
-  await page.goto(server.url);
+  if (existsSync(join(testBuildDirectory, 'data/apache/org/apache/zookeeper'))) await drawStep(page, server.url);
+  else console.warn("The README's picture is unchanged: the build has no Java source.");
+  await browser.close();
+  await server.close();
+}
+
+async function drawStep(page: Page, landingUrl: string): Promise<void> {
+  await page.goto(landingUrl);
   await page.locator('[data-step]').scrollIntoViewIfNeeded();
   await page.locator('[data-side="Apache"] [aria-current]').waitFor();
   await save(page, '[data-step]', '/img/tour-step.png');
-  await browser.close();
-  await server.close();
 }
 
 /** Runs in the page, and adds a copy of the picture with its title and description. */
