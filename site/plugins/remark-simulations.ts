@@ -1,4 +1,4 @@
-/** Fails the build if a simulation panel names an unknown scenario. */
+/** Fails the build if a simulation panel names an unknown scenario, and marks the panels above a page's first section. */
 import type { Root } from 'mdast';
 import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
@@ -38,10 +38,14 @@ export function scenarioFlags(): Record<string, ScenarioFlag | null> {
 
 export default function remarkSimulations() {
   return (tree: Root, page: VFile): void => {
+    let isInSection = false;
     visit(tree, (node) => {
-      if (!isPanel(node)) return;
-      const scenario = node.attributes.find(({ name }) => name === 'scenario')?.value;
-      const has = (attribute: string): boolean => node.attributes.some(({ name }) => name === attribute);
+      if (node.type === 'heading' && node.depth > 1) isInSection = true;
+      if (node.type !== 'mdxJsxFlowElement' || node.name !== 'Simulation') return;
+      if (!isInSection) node.attributes.push({ type: 'mdxJsxAttribute', name: 'topLevel', value: null });
+      const scenario = node.attributes.find((each) => 'name' in each && each.name === 'scenario')?.value;
+      const has = (attribute: string): boolean =>
+        node.attributes.some((each) => 'name' in each && each.name === attribute);
       const kind = FLAGS.find(has) ?? 'server';
       const names = scenarioNames(kind);
       if (typeof scenario === 'string' && names.includes(scenario)) return;
@@ -49,15 +53,6 @@ export default function remarkSimulations() {
       throw new Error(`${location}: unknown scenario ${String(scenario)}; expected one of ${names.join(', ')}`);
     });
   };
-}
-
-interface Panel {
-  readonly attributes: readonly { readonly name?: string; readonly value?: unknown }[];
-  readonly position?: { readonly start: { readonly line: number } };
-}
-
-function isPanel(node: { readonly type: string }): node is Panel & { type: string } {
-  return node.type === 'mdxJsxFlowElement' && 'name' in node && node.name === 'Simulation';
 }
 
 const namesCache = new Map<keyof typeof REGISTRIES, readonly string[]>();

@@ -1,6 +1,7 @@
 /** The landing page's first screen. */
 import Link from '@docusaurus/Link';
 import type { ReactNode } from 'react';
+import { EVENING_TITLE, EVENING_URL } from '../routes/steps';
 import { useProgress } from '../routes/use-progress';
 import styles from './hero.module.css';
 import LiveEnsemble from './LiveEnsemble';
@@ -18,8 +19,8 @@ export default function Hero(): ReactNode {
       </div>
       <LiveEnsemble />
       <div className={styles.ways}>
-        <Link to={next?.href ?? '/one-evening'} className={styles.start}>
-          <span>{next ? `Continue: ${next.title}` : 'ZooKeeper in one evening'}</span> <span aria-hidden="true">→</span>
+        <Link to={next?.href ?? EVENING_URL} className={styles.start}>
+          <span>{next ? `Continue: ${next.title}` : EVENING_TITLE}</span> <span aria-hidden="true">→</span>
         </Link>
         <Link to="/famous-bugs" className={styles.bugs}>
           Famous bugs

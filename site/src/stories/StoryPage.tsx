@@ -6,6 +6,7 @@ import type { ReactNode } from 'react';
 import type { StoryPageData } from '../../plugins/story-pages';
 import BookSimulation from '../components/simulation/BookSimulation';
 import { previewOf } from '../preview-image';
+import { EVENING_TITLE, EVENING_URL } from '../routes/steps';
 import styles from './stories.module.css';
 
 export default function StoryPage({ data }: { readonly data: StoryPageData }): ReactNode {
@@ -29,7 +30,7 @@ export default function StoryPage({ data }: { readonly data: StoryPageData }): R
           {next ? (
             <PaginatorNavLink permalink={next.href} title={next.title} subLabel="Next story" isNext />
           ) : (
-            <PaginatorNavLink permalink="/one-evening" title="ZooKeeper in one evening" subLabel="The book" isNext />
+            <PaginatorNavLink permalink={EVENING_URL} title={EVENING_TITLE} subLabel="The book" isNext />
           )}
         </nav>
       </main>
