@@ -117,7 +117,6 @@ export function firstFrame<Frame extends BaseFrame>(
   return index === -1 ? null : index;
 }
 
-/** Whether a partition blocks the link in either direction. */
 type Network = Pick<BaseFrame, 'blockedLinks'>;
 
 /** What an arrow needs to know of a run. */
@@ -125,6 +124,7 @@ export interface NetworkHistory {
   frameAt(index: number): Network;
 }
 
+/** Whether a partition blocks the link in either direction. */
 export const isCut = ({ blockedLinks }: Network, a: string, b: string): boolean =>
   blockedLinks.some(([from, to]) => (from === a && to === b) || (from === b && to === a));
 

@@ -129,7 +129,10 @@ const CLAIMS = [
     /zoo5 (keeps|drops) the ACK from the old connection/,
     ([verb], { run }) => run.actionFrames.length > 0 || (run.calls[0]?.end?.error === null) === (verb === 'keeps'),
   ),
-  claim(/cut back to the last commit/, (_, { servers, cells }) => !cells('batch=8', servers('zoo1')[0]).some(isKept)),
+  claim(
+    /truncates its log to the last commit/,
+    (_, { servers, cells }) => !cells('batch=8', servers('zoo1')[0]).some(isKept),
+  ),
   claim(/w2 called sync and read (\S+)\./, ([value], { run }) => run.outcome?.endsWith(`${value} after sync`) === true),
 ];
 const checker = new StoryChecker([...ENSEMBLE_CLAIMS, ...CLAIMS]);

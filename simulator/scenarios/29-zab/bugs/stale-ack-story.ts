@@ -42,7 +42,7 @@ export const staleAckStory: StoryPlan<EnsembleRun> = {
       ...reconnection(run),
       ...scripted(
         run,
-        'A follower that rejoins is cut back to the last commit. It would log the proposal again, but the partition comes first.',
+        'A follower that rejoins truncates its log to the last commit. It would log the proposal again, but the partition comes first.',
         truncated,
         second,
       ),
