@@ -1,15 +1,26 @@
 import { defineLab } from '../runner/manifest.js';
 
 export default defineLab({
-  title: 'Capstone: Zab from a blank page',
-  goal: "Write discovery, synchronization and broadcast for the leader and the follower, and join a quorum with Apache's servers.",
+  title: 'Capstone: Build Zab',
+  goal: "Replicate a write in about 60 lines, let the simulator break it one fault at a time, and finally lead two of Apache's servers.",
   file: 'zab.ts',
-  effortMinutes: [240, 480],
-  after: ['16', '17', '29'],
+  effortMinutes: [360, 600],
+  after: ['00'],
   points: 50,
-  isCapstone: true,
   substitutes: { '#commands/server/ensemble/member-roles.js': '33-outlook/capstone/roles.ts' },
   simulations: ['capstone-ensemble'],
+  steps: [
+    { title: 'Replicate a write', page: '01-replicate-a-write.mdx', minutes: 75, hints: [] },
+    { title: 'Power loss', page: '02-power-loss.mdx', minutes: 30, hints: [] },
+    { title: 'A follower was away', page: '03-a-follower-was-away.mdx', minutes: 75, hints: [] },
+    { title: 'A follower is ahead', page: '04-a-follower-is-ahead.mdx', minutes: 45, hints: [] },
+    { title: 'Rival leaders', page: '05-rival-leaders.mdx', minutes: 75, hints: [] },
+    { title: 'A stale leader', page: '06-a-stale-leader.mdx', minutes: 20, hints: [] },
+    { title: 'Power loss during recovery', page: '07-power-loss-during-recovery.mdx', minutes: 40, hints: [] },
+    { title: 'Reconnects', page: '08-reconnects.mdx', minutes: 45, hints: [] },
+    { title: 'Sustained load', page: '09-sustained-load.mdx', minutes: 30, hints: [] },
+    { title: "Lead Apache's servers", page: '10-lead-apaches-servers.mdx', minutes: 45, hints: [] },
+  ],
   gaps: [
     {
       id: '33.1',

@@ -19,8 +19,8 @@ export interface LabManifest {
   readonly points: number;
   /** Whether the file belongs to the client, so that no server runs it. */
   readonly isClientSide?: boolean;
-  /** Whether the starter is a blank page. Its gaps are then stages of one program, which are graded one after another. */
-  readonly isCapstone?: boolean;
+  /** Only for the capstone, whose starter is a blank page. Its gaps are the stages of one program. */
+  readonly steps?: readonly BuildStep[];
   /** The scenarios of the site's player that run the file. The lab's editor offers them. */
   readonly simulations?: readonly string[];
   /** Directories below chapters/ whose files the checks read. */
@@ -36,6 +36,17 @@ export interface GapInfo {
   readonly hints: readonly string[];
   /** The starter's body for the gap's one function, which is correct but misses the gap's budgets. Default: it throws. */
   readonly slowBody?: string;
+}
+
+/** A step of the capstone. Each has one check without points, except the last, which has all the graded ones. */
+export interface BuildStep {
+  readonly title: string;
+  /** Its file in the lab's `steps/` folder. */
+  readonly page: string;
+  /** An estimate. */
+  readonly minutes: number;
+  /** From a nudge to nearly the answer. The last step has those of the gaps instead. */
+  readonly hints: readonly string[];
 }
 
 export const defineLab = (manifest: LabManifest): LabManifest => manifest;

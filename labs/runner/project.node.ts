@@ -93,7 +93,7 @@ export function findLab(labs: readonly Lab[], name: string): Lab {
 export const namesOf = ({ folder, manifest }: Lab): string[] => [
   folder,
   folder.slice(3),
-  ...(manifest.isCapstone ? ['capstone'] : []),
+  ...(manifest.steps ? ['capstone'] : []),
 ];
 
 async function loadLab(root: string, folder: string): Promise<Lab> {

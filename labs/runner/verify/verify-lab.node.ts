@@ -209,5 +209,5 @@ function lineRangeOf({ number, manifest }: Lab): [min: number, max: number] {
   // Lab 0 is a ten-minute introduction to the workflow.
   if (number === '00') return [5, 15];
   if (hasSlowStarter(manifest)) return [10, 200];
-  return manifest.isCapstone ? [200, 400] : [40, 200];
+  return manifest.steps ? [200, 400] : [40, 200];
 }
