@@ -15,11 +15,13 @@ import { COMMAND_FLAGS, createProgram, initialCwdLab, isLabName, normalizeArgs }
 import { LabError, loadLabs, projectWorkspace } from './project.node.js';
 import { terminalTheme } from './report/terminal.node.js';
 import { wrap } from './report/theme.js';
+import { warnOfEditedStarters } from './workspace/learner-file.node.js';
 import { lastLab } from './workspace/progress.node.js';
 
 exitOnBrokenPipe();
 try {
   const labs = await loadLabs();
+  process.once('exit', () => warnOfEditedStarters(projectWorkspace, labs));
   const args = rejoinProperties(process.argv.slice(2));
   const cwdLab = initialCwdLab(labs);
   const lab = cwdLab ?? lastLab(projectWorkspace, labs);

@@ -38,7 +38,7 @@ export function update(lab: Lab): void {
   const outcome = file.update(projectWorkspace, lab);
   const path = file.displayPath(projectWorkspace, projectWorkspace.learnerFile(lab));
   if (outcome.kind === 'nothing new') {
-    printWrapped('The starter has not changed since you started this lab.');
+    printWrapped(`Found no update. To compare your file with the starter: npm run lab ${Number(lab.number)} diff`);
     return;
   }
   const { conflicts, backup } = outcome;

@@ -1,6 +1,6 @@
 /**
  * The entry point of `npm run labs:generate`, which derives files from the chapters' `@lab` tags and the labs' contracts: the
- * starters, the package.json imports that substitute a learner's file, and the table of labs for teachers.
+ * starters and their hashes, the package.json imports that substitute a learner's file, and the table of labs for teachers.
  *
  * `npm run labs:generate -- --check` writes nothing, and fails if any of them is out of date.
  */
@@ -18,6 +18,8 @@ import {
   readText,
   type Workspace,
 } from '../project.node.js';
+import { hashOf } from '../workspace/progress.node.js';
+import { STARTER_HASHES } from '../workspace/starter.node.js';
 import { createStarter, findGaps, GapError } from './gaps.js';
 import { withLabTable } from './lab-table.js';
 import { solvedStarter } from './solved-starter.node.js';
@@ -55,6 +57,8 @@ function generatedFiles(labs: readonly Lab[], workspace: Workspace): Map<string,
     const starter = createStarter(workspace.referenceFile(lab), solvedStarter(workspace, lab), lab.manifest.gaps);
     files.set(workspace.starterFile(lab), withImportRule(starter));
   }
+  const hashes = labs.map((lab) => `${lab.number}: ${hashOf(files.get(workspace.starterFile(lab)) as string)}\n`);
+  files.set(workspace.path(STARTER_HASHES), hashes.join(''));
   checkNoOtherTags(labs, workspace);
   files.set(workspace.path('package.json'), renderPackageJson(labs, workspace));
   const page = workspace.path('site', 'for-teachers.md');

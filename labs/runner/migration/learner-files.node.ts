@@ -5,6 +5,7 @@ import { removeTree } from '#runtime/node/file-tree.node.js';
 import { detectEncoding, type Lab, readText, type Workspace } from '../project.node.js';
 import { createBackup, displayPath } from '../workspace/learner-file.node.js';
 import { keepGrade, mergeBaseFile, saveMergeBase } from '../workspace/progress.node.js';
+import { committedStarter } from '../workspace/starter.node.js';
 import { migrateSource } from './migrate-source.node.js';
 import { fileNamesOf } from './releases.node.js';
 
@@ -15,15 +16,15 @@ export async function migrateLearnerFile(workspace: Workspace, lab: Lab): Promis
   const baseFile = fileNamesOf(lab)
     .map((name) => mergeBaseFile(workspace, lab, name))
     .find((path) => existsSync(path));
-  const base = baseFile === undefined ? null : readText(baseFile);
+  const base = baseFile === undefined ? committedStarter(workspace, lab) : readText(baseFile);
   const isUntouched = base === readText(migration.from);
   const starter = isUntouched ? readText(workspace.starterFile(lab)) : null;
   // With the same renames in the base, `update` does not take them for edits of the learner's.
-  const newBase = starter ?? (base === null ? null : await migrateSource(lab, base));
+  const newBase = starter ?? (await migrateSource(lab, base));
 
   const notice = backUpAndMove(workspace, migration);
   keepGrade(workspace, lab, () => writeFileSync(migration.to, starter ?? migration.contents));
-  if (newBase !== null) saveMergeBase(workspace, lab, newBase);
+  saveMergeBase(workspace, lab, newBase);
   if (baseFile !== undefined && baseFile !== mergeBaseFile(workspace, lab)) removeTree(baseFile);
   return notice;
 }

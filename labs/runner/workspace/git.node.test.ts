@@ -3,13 +3,14 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { copyTree } from '#runtime/node/file-tree.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 import { commandLine } from '../../../scripts/programs.node.js';
-import { ensureDir, loadLabs, projectWorkspace, Workspace } from '../project.node.js';
-import { displayPath, ensureLearnerFile, reset } from './learner-file.node.js';
-import { saveProgress } from './progress.node.js';
+import { ensureDir, findLab, loadLabs, projectWorkspace, readText, Workspace } from '../project.node.js';
+import { displayPath, ensureLearnerFile, hasNewStarter, reset, update } from './learner-file.node.js';
+import { hashOf, saveProgress } from './progress.node.js';
+import { isStarterEdited, STARTER_HASHES } from './starter.node.js';
 
 const labs = await loadLabs();
 const workspace = new Workspace(mkdtempSync(join(tmpdir(), 'zoowalk-git-')));
@@ -49,4 +50,48 @@ test("Biome checks a lab's own files, but not the learner's", async () => {
     cwd: workspace.root,
   });
   expect([...new Set(stderr.replaceAll('\\', '/').match(/^labs\/\S+?\.ts/gm))].sort()).toEqual(checked);
+});
+
+const lab = findLab(labs, '17');
+const STARTER = 'one\ntwo\nthree\nfour\nfive\n';
+const ANSWER = STARTER.replace('two', 'mine');
+
+/** A new clone of a repository in which the learner committed their answer, and then pulled a release. */
+function cloneAfterRelease(before: { starter: string; hashes: string | null }, released: string): Workspace {
+  const root = mkdtempSync(join(tmpdir(), 'zoowalk-clones-'));
+  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  const first = new Workspace(join(root, 'first'));
+  const gitInFirst = (...args: string[]): string =>
+    git('-C', first.root, '-c', 'user.name=Ada', '-c', 'user.email=ada@example.com', ...args);
+  const commit = (starter: string, hashes: string | null): void => {
+    writeFileSync(first.starterFile(lab), starter);
+    if (hashes !== null) writeFileSync(first.path(STARTER_HASHES), hashes);
+    gitInFirst('add', '-A');
+    gitInFirst('commit', '--no-gpg-sign', '-m', 'Work');
+  };
+  for (const path of [first.starterFile(lab), first.path(STARTER_HASHES)]) ensureDir(dirname(path));
+  gitInFirst('init');
+  writeFileSync(first.learnerFile(lab), ANSWER);
+  commit(before.starter, before.hashes);
+  commit(released, hashOf(released));
+  gitInFirst('clone', '.', '../second');
+  return new Workspace(join(root, 'second'));
+}
+
+test.each([
+  ['a release without hashes', null],
+  ['a release with hashes', hashOf(STARTER)],
+])('a second clone merges a new starter into a file from %s', (_, hashes) => {
+  const clone = cloneAfterRelease({ starter: STARTER, hashes }, STARTER.replace('five', 'new'));
+  ensureLearnerFile(clone, lab);
+  expect([hasNewStarter(clone, lab), isStarterEdited(clone, lab)]).toEqual([true, false]);
+  expect(update(clone, lab)).toMatchObject({ kind: 'merged', conflicts: 0 });
+  expect(readText(clone.learnerFile(lab))).toBe(ANSWER.replace('five', 'new'));
+  expect(hasNewStarter(clone, lab)).toBe(false);
+});
+
+test('a second clone does not undo work that was also committed in the starter', () => {
+  const clone = cloneAfterRelease({ starter: ANSWER, hashes: hashOf(STARTER) }, STARTER);
+  update(clone, lab);
+  expect(readText(clone.learnerFile(lab))).toBe(ANSWER);
 });

@@ -3,9 +3,11 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, relative } from 'node:path';
 import { diff3Merge } from 'node-diff3';
+import { removeTree } from '#runtime/node/file-tree.node.js';
 import { withImportRuleOf } from '../grading/import-rule.js';
 import { detectEncoding, type Lab, LabError, readText, readWithLineEndings, type Workspace } from '../project.node.js';
-import { readMergeBase, saveMergeBase } from './progress.node.js';
+import { mergeBaseFile, readMergeBase, saveMergeBase } from './progress.node.js';
+import { committedStarter, isStarterEdited } from './starter.node.js';
 
 /** Relative to the project root: `labs/11-session-buckets/expiry-queue.ts`. */
 export const displayPath = (workspace: Workspace, path: string): string =>
@@ -22,7 +24,7 @@ export function ensureLearnerFile(workspace: Workspace, lab: Lab): boolean {
   if (existsSync(path)) {
     requireUtf8(workspace, lab);
     // A new clone of the learner's repository has their file, but nothing that git ignores.
-    if (readMergeBase(workspace, lab) === null) saveMergeBase(workspace, lab, readText(workspace.starterFile(lab)));
+    if (readMergeBase(workspace, lab) === null) saveMergeBase(workspace, lab, committedStarter(workspace, lab));
     if (!existsSync(workspace.labFile(lab, 'tsconfig.json'))) writeEditorConfig(workspace, lab);
     return false;
   }
@@ -60,7 +62,7 @@ export type UpdateResult =
 /** Applies the starter's changes to the learner's file with a three-way merge. */
 export function update(workspace: Workspace, lab: Lab): UpdateResult {
   const starter = readText(workspace.starterFile(lab));
-  const base = readMergeBase(workspace, lab) ?? starter;
+  const base = readMergeBase(workspace, lab) ?? committedStarter(workspace, lab);
   if (!hasNewStarter(workspace, lab)) return { kind: 'nothing new' };
   const path = workspace.learnerFile(lab);
   const learnerSource = readWithLineEndings(path);
@@ -89,8 +91,20 @@ const splitLines = (text: string): string[] => text.split(/\r?\n/);
 
 /** Whether the starter has changed since the learner started. */
 export function hasNewStarter(workspace: Workspace, lab: Lab): boolean {
-  const base = readMergeBase(workspace, lab);
-  return base !== null && base !== withImportRuleOf(base, readText(workspace.starterFile(lab)));
+  const base = readMergeBase(workspace, lab) ?? committedStarter(workspace, lab);
+  return !isStarterEdited(workspace, lab) && base !== withImportRuleOf(base, readText(workspace.starterFile(lab)));
+}
+
+/** Names the edited starters of all labs, because `labs:generate` overwrites them all. */
+export function warnOfEditedStarters(workspace: Workspace, labs: readonly Lab[]): void {
+  for (const lab of labs.filter((each) => isStarterEdited(workspace, each))) {
+    // If the base is the edited starter, a later update would undo the learner's work.
+    removeTree(mergeBaseFile(workspace, lab));
+    console.error(`\nYou edited         ${displayPath(workspace, workspace.starterFile(lab))}`);
+    console.error(`but the lab grades ${displayPath(workspace, workspace.learnerFile(lab))}`);
+    console.error('Copy your changes there, unless it has them, and edit that file from now on.');
+    console.error('Then restore all starters, which discards their edits: npm run labs:generate');
+  }
 }
 
 function installStarter(workspace: Workspace, lab: Lab): void {

@@ -137,7 +137,7 @@ function fingerprintOf(workspace: Workspace, lab: Lab): string {
   return existsSync(path) ? hashOf(readFileSync(path, 'utf8')) : '';
 }
 
-const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex');
+export const hashOf = (text: string): string => createHash('sha256').update(text).digest('hex');
 
 /** Zero if there is no such file. */
 const modifiedMs = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
