@@ -179,7 +179,42 @@ test('wrong shows the report of a wrong answer and its misconception', async () 
   expect(existsSync(workspace.learnerFile(lab))).toBe(false);
 });
 
+test.each(['before', 'after'])(
+  'a starter that is edited %s the first run is reported, and no work is lost',
+  async (when) => {
+    const [starter, own] = [workspace.starterFile(lab), workspace.learnerFile(lab)];
+    const original = readFileSync(starter, 'utf8');
+    onTestFinished(() => writeFileSync(starter, original));
+    if (when === 'after') await run(['11', 'reset']);
+    const edited = `${original}// Mine.\n`;
+    writeFileSync(starter, edited);
+    const { out, err } = await run(['11']);
+    expect(unwrapped(err)).toContain(
+      'You edited labs/11-session-buckets/starter/expiry-queue.ts but the lab grades labs/11-session-buckets/expiry-queue.ts',
+    );
+    expect(out).not.toContain('has been updated');
+    expect(readFileSync(starter, 'utf8')).toBe(edited);
+
+    writeFileSync(own, edited);
+    writeFileSync(starter, original.replaceAll('\n', '\r\n'));
+    expect((await run(['11', 'update'])).err).toBe('');
+    expect(readFileSync(own, 'utf8')).toBe(edited);
+  },
+);
+
 describe('usage errors', () => {
+  test.each([
+    [['labs/11-session-buckets/expiry-queue.ts'], '11'],
+    [['.\\labs\\11-session-buckets\\starter\\expiry-queue.ts', 'hint'], '11 hint'],
+    [['watch', 'labs/11-session-buckets/'], '11 watch'],
+    [['11', 'expiry-queue.ts'], '11'],
+    [['chapters/12-request-processors/sync-request-processor.ts'], '7'],
+    [['notes/mine.ts'], ''],
+  ])('the path in %j gets the command that was meant', async (args, command) => {
+    const { code, err } = await run(args);
+    expect([code, err.slice(err.lastIndexOf('npm run lab')).trim()]).toEqual([2, `npm run lab ${command}`.trim()]);
+  });
+
   test.each([
     ['an unknown command', ['11', 'hnit'], 'Did you mean hint?'],
     ['an unknown lab', ['77'], 'There is no lab "77". Available labs: '],

@@ -294,6 +294,7 @@ export function normalizeArgs(
   recentLab = cwdLab,
 ): string[] {
   const [first, second, ...rest] = args;
+  if (!GLOBAL_COMMANDS.has(first ?? '')) rejectPath(args.slice(0, 2), labs);
   const omitsLab = (first === 'debug' || first === 'view') && (second === undefined || second.startsWith('-'));
   if (omitsLab && recentLab !== null) return [first, recentLab.number, ...args.slice(1)];
   if (first === undefined || (first.startsWith('-') && first !== '--help' && first !== '-h')) {
@@ -303,6 +304,18 @@ export function normalizeArgs(
   findLab(labs, first);
   if (second === undefined || second.startsWith('-')) return ['run', first, ...args.slice(1)];
   return [second, first, ...rest];
+}
+
+/** @throws {LabError} with the command that was meant, if a path stands for a lab's number or a command */
+function rejectPath(words: readonly string[], labs: readonly Lab[]): void {
+  const path = words.find((word) => /[/\\]|\.ts$/.test(word));
+  if (path === undefined) return;
+  // The file's name comes before the folder's, because lab 7's file is in chapter 12.
+  const byFile = labs.find(({ manifest }) => path.includes(manifest.file));
+  const lab = byFile ?? labs.find(({ folder }) => path.includes(folder));
+  if (lab === undefined) throw new LabError("Give a lab's number instead of a path. To list the labs: npm run lab");
+  const command = [Number(lab.number), ...words.filter((word) => /^[a-z]+$/.test(word) && !isLabName(labs, word))];
+  throw new LabError(`Give the lab's number instead of a path:\n\n    npm run lab ${command.join(' ')}`);
 }
 
 /** Whether an argument looks like a lab name. The lab may not exist. */
