@@ -19,6 +19,7 @@ import {
 import type { UnwrittenGap } from '../grading/unwritten.js';
 import { formatLabeled, formatRule, labeledWidth } from './labeled.js';
 import { formatLayerScore, LAYER_LABELS, minimalCase } from './outline.js';
+import { formatSuggestions } from './suggestions.js';
 import { type Theme, truncate, wrap } from './theme.js';
 import { formatTrace, type TraceOptions } from './trace.js';
 
@@ -175,6 +176,9 @@ function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme
       return [
         `  ${theme.good(theme.bold(sum))}. Graded file:${fits ? ' ' : '\n  '}${path}.`,
         ...(context.isDemonstration ? [] : ['', ...formatLabeled('Next', nextStepsAfterPass(context), theme)]),
+        ...(context.number === '0' && !context.isDemonstration
+          ? ['', '  Labs to try next:', ...formatSuggestions()]
+          : []),
       ];
     }
     case 'expected start': {

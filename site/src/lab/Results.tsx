@@ -1,8 +1,10 @@
+import Link from '@docusaurus/Link';
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import { capOf, describeViolations } from '../../../labs/runner/grading/cap';
 import { type CheckResult, firstFailure, LAYERS, publicSeedOf } from '../../../labs/runner/grading/result';
 import { formatLayerScore, LAYER_LABELS } from '../../../labs/runner/report/outline';
+import { AFTER_FIRST_LAB } from '../../../labs/runner/report/suggestions';
 import type { CheckSelection } from '../../../labs/runner/sandbox/protocol';
 import type { LabData } from '../../plugins/lab-editor';
 import buttons from '../components/simulation/styles.module.css';
@@ -30,6 +32,12 @@ const SYMBOLS: Readonly<Record<CheckResult['state'], string>> = {
   unwritten: '○',
   'not run': '·',
 };
+
+const SUGGESTIONS: ReactNode = AFTER_FIRST_LAB.map(({ folder, name, task }, index) => (
+  <p key={folder} data-suggestion>
+    {index === 0 ? 'Next, try' : 'Or try'} <Link to={`/labs/${folder}`}>{name}</Link>: {task}.
+  </p>
+));
 
 const sumPoints = (checks: readonly CheckResult[]): number => checks.reduce((sum, { points }) => sum + points, 0);
 const hasPassed = ({ state }: CheckResult): boolean => state === 'passed';
@@ -59,6 +67,7 @@ export default function Results({ lab, grading, isStale, onShowLine, onRun, onWa
       )}
       {isStale && <p className={styles.note}>The file has changed since this run.</p>}
       {isPass && <NextSteps lab={lab} points={sumPoints(checks)} />}
+      {isPass && lab.folder.startsWith('00') && SUGGESTIONS}
       <Violations lab={lab} grading={grading} />
       {types.state === 'failed' && (
         <TypeReport violation={types.violation} learnerPath={learnerPathOf(lab)} onShowLine={onShowLine} />
