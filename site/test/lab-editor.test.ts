@@ -145,6 +145,29 @@ describeSite('a lab in the browser', (site) => {
     });
   });
 
+  test('a pass of lab 0 closes the replay of the failure, and suggests the next labs', async () => {
+    const first = findLab(labs, '00');
+    const [wrong] = readWrongAnswers(projectWorkspace, first).filter(
+      ({ name }) => name === 'heard-nothing-so-all-is-well',
+    );
+    await site.visit('/labs/00-introduction/editor/', {}, async (page) => {
+      expect(await page.locator('h1').textContent()).toBe('Lab 00: Leader election');
+      const suggestions = page.locator('[data-suggestion] a');
+      await enterCode(page, wrong?.text ?? '');
+      await runChecks(page);
+      await button(page, 'Watch this run').click();
+      await page.locator('[data-player]').waitFor();
+      expect(await suggestions.count()).toBe(0);
+
+      await enterCode(page, readText(projectWorkspace.referenceFile(first)));
+      expect(await runChecks(page)).toMatch(/^All \d+ checks pass\.$/);
+      expect(await page.locator('[data-player]').count()).toBe(0);
+      expect(await suggestions.allTextContents()).toEqual(['A fast write path', 'Build Zab', 'The data tree']);
+      await suggestions.nth(1).click();
+      await page.waitForURL('**/labs/33-outlook/');
+    });
+  });
+
   test('an endless loop can be stopped, and the next run works', async () => {
     await site.visit(EDITOR, {}, async (page) => {
       await enterCode(page, `${reference}\nfor (;;) {}`);

@@ -21,6 +21,8 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
   const { grading, start, stop } = useGrading(lab, types);
   const [problem, setProblem] = useState<string | null>(null);
   const [watched, setWatched] = useState<WatchRequest | null>(null);
+  // The replay of an earlier version of the file would contradict the new results.
+  if (watched !== null && watched.source !== grading?.source) setWatched(null);
   const editor = useRef<EditorHandle>(null);
   const source = work.source ?? lab.starter;
   const setSource = (text: string): void => update({ source: text === lab.starter ? null : text });
