@@ -1,7 +1,8 @@
-/** Tests the table of labs and the commands on the page for teachers. */
+/** Tests the table of labs and the commands on the page for teachers, and how pages name the labs. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { loadLabs, projectWorkspace, readText } from '../project.node.js';
+import { findLab, loadLabs, projectWorkspace, readText } from '../project.node.js';
+import { AFTER_FIRST_LAB } from '../report/suggestions.js';
 import { linesToWrite, withLabTable } from './lab-table.js';
 
 const REFERENCE = `
@@ -52,4 +53,22 @@ test('every wrong answer named on the page for teachers exists', async () => {
   });
   expect(named.length).toBeGreaterThan(0);
   expect(missing).toEqual([]);
+});
+
+test('the weekly plan requires lab 07', () => {
+  expect(readText(projectWorkspace.path('site', 'for-teachers.md'))).toMatch(/^\| \d+ \|[^|]*\| 07\b/m);
+});
+
+test("a lab's headings, from which the sidebar takes its label, have its two-digit number", async () => {
+  for (const { folder, number } of await loadLabs()) {
+    for (const page of [`labs/${folder}/README.md`, `solutions/${folder}/README.md`, `chapters/${folder}/index.mdx`]) {
+      const headings = readText(projectWorkspace.path(page)).match(/(?<=^#+ )Lab \d+/gm);
+      if (headings !== null || page.startsWith('labs')) expect(headings, page).toEqual([`Lab ${number}`]);
+    }
+  }
+});
+
+test("each suggestion's command and link lead to the same lab", async () => {
+  const labs = await loadLabs();
+  for (const { argument, folder } of AFTER_FIRST_LAB) expect(findLab(labs, argument).folder).toBe(folder);
 });

@@ -15,7 +15,7 @@ const Workbench = lazy(() => import('./Workbench'));
 /** The page on which a reader does a lab without installing anything. */
 export default function LabPage({ data }: { readonly data: LabData }): ReactNode {
   const { manifest, folder, taskHref, chapterHref } = data;
-  const title = `Lab ${Number.parseInt(folder, 10)}: ${manifest.title}`;
+  const title = `Lab ${folder.slice(0, 2)}: ${manifest.title}`;
   return (
     <Layout title={`${title} (editor)`} description={manifest.goal}>
       <Head>
