@@ -30,6 +30,9 @@ export type Invariant =
   | 'message-order'
   | 'progress';
 
+/** Returns what should have happened, and what did. */
+export type Describe = () => [expected: string, got: string];
+
 /** The other invariants have safe and unsafe violations, so their callers decide. */
 const SAFETY: Partial<Record<Invariant, SafetyInvariant>> = {
   'one-leader-per-epoch': 'one-leader',
@@ -44,6 +47,8 @@ export class Ensemble {
   readonly servers: readonly Server[];
   /** The transactions that must never be lost. */
   committed: readonly Zxid[];
+  /** If set, it receives the violations, and the run goes on to show what harm they do. */
+  onViolation: ((invariant: Invariant, describe: Describe) => void) | null = null;
   private readonly attempt: Attempt;
 
   constructor(attempt: Attempt, scenario: Scenario) {
@@ -86,13 +91,13 @@ export class Ensemble {
     if (this.attempt.model) this.attempt.model.actor = id === null ? '' : nameOf(id);
   }
 
-  /** @param describe returns what should have happened, and what did */
-  require(
-    invariant: Invariant,
-    holds: boolean,
-    describe: () => [expected: string, got: string],
-    violates: SafetyInvariant | undefined = SAFETY[invariant],
-  ): void {
+  require(invariant: Invariant, holds: boolean, describe: Describe, violates = SAFETY[invariant]): void {
+    if (this.onViolation === null || invariant === 'progress') this.enforce(invariant, holds, describe, violates);
+    else if (!holds) this.onViolation(invariant, describe);
+  }
+
+  /** For a violation after which no run can go on, because a real server would stop. */
+  enforce(invariant: Invariant, holds: boolean, describe: Describe, violates = SAFETY[invariant]): void {
     if (!holds) this.attempt.safety(violates).fail(...describe(), invariant);
   }
 
@@ -130,7 +135,7 @@ export class Ensemble {
   deliverNext(server: Server, zxid: Zxid): void {
     this.record(() => `  delivers ${formatZxid(zxid)}`);
     const next = server.history[server.deliveredCount];
-    this.require('agreement', zxid === next, () => [
+    this.enforce('agreement', zxid === next, () => [
       next === undefined
         ? 'no delivery, because the whole history is delivered'
         : `the delivery of ${formatZxid(next)}`,
@@ -141,7 +146,7 @@ export class Ensemble {
 
   startServing(server: Server): void {
     this.record(() => '  serves clients');
-    this.require('established-before-serving', !server.isServing, () => ['one call of serve', 'a second call']);
+    this.enforce('established-before-serving', !server.isServing, () => ['one call of serve', 'a second call']);
     server.isServing = true;
   }
 
@@ -179,7 +184,7 @@ export class Ensemble {
       setCurrentEpoch: (epoch) =>
         unlessEnded(() => {
           this.record(() => `  sets its current epoch to ${epoch}`);
-          this.require('durable-promise', epoch === server.acceptedEpoch, () => [
+          this.enforce('durable-promise', epoch === server.acceptedEpoch, () => [
             `the current epoch becomes the accepted one, ${server.acceptedEpoch}`,
             `it is set to ${epoch}`,
           ]);

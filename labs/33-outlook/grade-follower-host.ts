@@ -149,7 +149,7 @@ export class ModelFollowerHost implements FollowerHost {
   private truncate(zxid: Zxid): void {
     const { history } = this.server;
     this.ensemble.record(() => `  truncates its history after ${formatZxid(zxid)}`);
-    this.ensemble.require('prefix-history', zxid === NO_ZXID || history.includes(zxid), () => [
+    this.ensemble.enforce('prefix-history', zxid === NO_ZXID || history.includes(zxid), () => [
       `a truncation to one of ${formatHistory(history)}`,
       `truncate(${formatZxid(zxid)})`,
     ]);
@@ -164,7 +164,7 @@ export class ModelFollowerHost implements FollowerHost {
 
   private replaceHistory(history: Zxid[]): void {
     const { server } = this;
-    this.ensemble.require('prefix-history', this.firstAppendedZxid === null, () => [
+    this.ensemble.enforce('prefix-history', this.firstAppendedZxid === null, () => [
       'truncate and installSnapshot before the first append',
       'a call after it',
     ]);
@@ -176,7 +176,7 @@ export class ModelFollowerHost implements FollowerHost {
   // ------------------------------------------------------------------------------------------------------- checks
 
   private requireOrder(holds: boolean, expected: string, message: FollowerMessage): void {
-    this.ensemble.require('message-order', holds, () => [expected, formatMessage(message)]);
+    this.ensemble.enforce('message-order', holds, () => [expected, formatMessage(message)]);
   }
 
   private checkAccepted(epoch: bigint): void {

@@ -199,7 +199,7 @@ export class ModelLeaderHost implements LeaderHost {
     const { sent, received } = connection;
     const isSynchronizing = SYNC_TYPES.some((each) => sent.has(each));
     const requireOrder = (holds: boolean, expected: string): void =>
-      this.ensemble.require('message-order', holds, () => [expected, `${type} to server ${connection.follower.id}`]);
+      this.ensemble.enforce('message-order', holds, () => [expected, `${type} to server ${connection.follower.id}`]);
     if (type === 'PROPOSAL' || type === 'COMMIT') requireOrder(isSynchronizing, 'DIFF, TRUNC or SNAP first');
     else requireOrder(!sent.has(type), `one ${type} per connection`);
     if (type === 'NEWLEADER') requireOrder(isSynchronizing, 'DIFF, TRUNC or SNAP first');
@@ -268,7 +268,7 @@ export class ModelLeaderHost implements LeaderHost {
     let kept = history;
     if (message.type === 'SNAP') {
       kept = (message.snapshot as ModelSnapshot).history;
-      ensemble.require('prefix-history', kept?.length === server.deliveredCount, () => [
+      ensemble.enforce('prefix-history', kept?.length === server.deliveredCount, () => [
         'a snapshot from takeSnapshot, taken since the last delivery',
         formatMessage(message),
       ]);

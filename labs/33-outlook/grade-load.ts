@@ -4,8 +4,8 @@
  */
 import type { Zab } from '#33-outlook/capstone/zab-api.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
+import type { Attempt } from '../runner/checks/attempt.js';
 import { oneOf } from '../runner/checks/comparison.js';
-import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { reach } from '../runner/checks/situations.js';
 import { Model } from './grade-model.js';
 import { requireProgress } from './grade-progress.js';
@@ -29,9 +29,14 @@ const BURST_WRITES = 300;
 const LOAD_SCENARIOS = Object.values(SCENARIOS).filter(({ servers }) => servers.every((each) => !each.acceptedEpoch));
 
 /** A quorum works under load, the others join it, a follower reconnects, and finally the writes stop. */
-export async function runUnderLoad(attempt: SimulatedAttempt, zab: Zab): Promise<void> {
-  const random = new SeededRandom(attempt.seed);
-  const scenario = oneOf(random, LOAD_SCENARIOS);
+export async function runUnderLoad(
+  attempt: Attempt,
+  seed: number,
+  zab: Zab,
+  scenarios = LOAD_SCENARIOS,
+): Promise<void> {
+  const random = new SeededRandom(seed);
+  const scenario = oneOf(random, scenarios);
   const { zabOf, recordMix } = await mixWithReference(zab, scenario, random);
   recordMix(attempt);
   const model = new Model(attempt, zabOf, scenario, 'broadcast');

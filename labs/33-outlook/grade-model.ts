@@ -41,6 +41,7 @@ export type Step =
 export class Model {
   readonly ensemble: Ensemble;
   readonly stage: Stage;
+  afterStep: () => void = () => {};
   private readonly zabOf: (id: number) => Zab;
   /** The connections with unread messages for their leader, oldest first. */
   private connections: Connection[] = [];
@@ -105,6 +106,7 @@ export class Model {
       ensemble.endRole(server);
     }
     ensemble.setActor(null);
+    this.afterStep();
   }
 
   /** The hosts are left out, because they only refer back to the servers. */

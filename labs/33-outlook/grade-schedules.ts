@@ -83,7 +83,7 @@ export async function mixWithReference(
   };
 }
 
-const isEnabled = (model: Model, step: Step | Recovery): boolean =>
+export const isEnabled = (model: Model, step: Step | Recovery): boolean =>
   step.kind === 'recover' || model.enabledSteps().some((each) => isDeepStrictEqual(each, step));
 
 const take = (model: Model, step: Step | Recovery): void =>
@@ -91,19 +91,30 @@ const take = (model: Model, step: Step | Recovery): void =>
 
 function* generateSchedule(model: Model, random: SeededRandom): Generator<Step | Recovery> {
   const { ensemble } = model;
+  yield* randomSteps(model, random, MAX_STEPS[model.stage]);
+  const all = ensemble.servers.map(({ id }) => id);
+  const some = all.filter(() => random.integer(4) > 0);
+  yield { kind: 'recover', ids: ensemble.isQuorum(some) ? some : all };
+}
+
+export function* randomSteps(
+  model: Model,
+  random: SeededRandom,
+  maxCount: number,
+  isAllowed: (step: Step) => boolean = () => true,
+): Generator<Step> {
+  const { ensemble } = model;
   // Each run has its own mix, so that some have long terms and others slow disks, slow servers or constant failovers.
   const mix = { faults: oneOf(random, [1, 3, 10]), disks: oneOf(random, [10, 100]), rivals: oneOf(random, [1, 1, 30]) };
   const speeds = ensemble.servers.map(() => oneOf(random, [1, 5, 5]));
-  for (let count = random.integer(MAX_STEPS[model.stage]); count >= 0; count--) {
-    const steps = model.enabledSteps();
+  for (let count = random.integer(maxCount); count >= 0; count--) {
+    const steps = model.enabledSteps().filter(isAllowed);
+    if (steps.length === 0) return;
     const weights = steps.map(
       (step) => weightOf(model, step, mix) * (isSpontaneous(step) ? (speeds[step.server - 1] ?? 1) : 4),
     );
     yield steps[weightedIndex(random, weights)] as Step;
   }
-  const all = ensemble.servers.map(({ id }) => id);
-  const some = all.filter(() => random.integer(4) > 0);
-  yield { kind: 'recover', ids: ensemble.isQuorum(some) ? some : all };
 }
 
 /** Usually a minimal one, which needs each of its servers. @param leader a server that it must include */

@@ -1,4 +1,4 @@
-/** The capstone's checks, stage by stage. The first two stages do not depend on later ones. */
+/** The capstone's graded checks, stage by stage. The first two stages do not depend on later ones. */
 import * as zab from '#33-outlook/zab.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { budget, explored, simulated, unit } from '../runner/checks/checks.js';
@@ -10,6 +10,7 @@ import { RECONNECT_SITUATIONS, RECONNECTS } from './grade-reconnects.js';
 import { SCENARIOS, SITUATIONS } from './grade-scenarios.js';
 import { createSearch, runRandomSchedule } from './grade-schedules.js';
 import type { Scenario } from './grade-state.js';
+import './grade-steps.js';
 
 /** Loading the server takes longer than the model's checks do. */
 const loadServerChecks = (): Promise<typeof import('./grade-server.js')> => import('./grade-server.js');
@@ -222,7 +223,7 @@ simulated(
     seeds: 80,
     situations: Object.values(LOAD_SITUATIONS),
   },
-  (attempt) => runUnderLoad(attempt, zab),
+  (attempt) => runUnderLoad(attempt, attempt.seed, zab),
 );
 
 budget(

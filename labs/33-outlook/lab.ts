@@ -10,15 +10,90 @@ export default defineLab({
   substitutes: { '#commands/server/ensemble/member-roles.js': '33-outlook/capstone/roles.ts' },
   simulations: ['capstone-ensemble'],
   steps: [
-    { title: 'Replicate a write', page: '01-replicate-a-write.mdx', minutes: 75, hints: [] },
-    { title: 'Power loss', page: '02-power-loss.mdx', minutes: 30, hints: [] },
-    { title: 'A follower was away', page: '03-a-follower-was-away.mdx', minutes: 75, hints: [] },
-    { title: 'A follower is ahead', page: '04-a-follower-is-ahead.mdx', minutes: 45, hints: [] },
-    { title: 'Rival leaders', page: '05-rival-leaders.mdx', minutes: 75, hints: [] },
-    { title: 'A stale leader', page: '06-a-stale-leader.mdx', minutes: 20, hints: [] },
-    { title: 'Power loss during recovery', page: '07-power-loss-during-recovery.mdx', minutes: 40, hints: [] },
-    { title: 'Reconnects', page: '08-reconnects.mdx', minutes: 45, hints: [] },
-    { title: 'Sustained load', page: '09-sustained-load.mdx', minutes: 30, hints: [] },
+    {
+      title: 'Replicate a write',
+      page: '01-replicate-a-write.mdx',
+      minutes: 75,
+      hints: [
+        'Start with the follower, which only reacts: one branch for each message type. The leader needs the set of followers that get the broadcast, the set that has acknowledged NEWLEADER, and the ACKs of each undelivered zxid.',
+        'An ACK whose zxid is `epochZxid(epoch)` answers NEWLEADER. Any other answers a PROPOSAL. A follower that acknowledges NEWLEADER after the leader has begun to serve still needs its UPTODATE.',
+        'Keep a `Map<Zxid, Set<ServerId>>`, which remembers the order of insertion. After each ACK, go through it from the oldest: while `host.isQuorum(ids)`, remove the entry, call `host.deliver`, and send COMMIT to every follower. Ignore an ACK for a zxid that is no longer in the map.',
+      ],
+    },
+    {
+      title: 'Power loss',
+      page: '02-power-loss.mdx',
+      minutes: 30,
+      hints: [
+        'Two servers have vouched for the write in the run. When did each have it on disk?',
+        'The follower remembers each appended zxid, and acknowledges it in `onDurable`. One call can cover several, and each needs its own ACK. The leader starts a proposal with no ACKs, and adds its own in `onDurable`.',
+      ],
+    },
+    {
+      title: 'A follower was away',
+      page: '03-a-follower-was-away.mdx',
+      minutes: 75,
+      hints: [
+        "ACKEPOCH tells the leader where the follower's history ends. Which transactions of `storage.log` come after that, and which of those has the leader delivered?",
+        "Keep the last delivered zxid, which starts as `storage.lastZxid`. Send a PROPOSAL for everything after the follower's zxid, and a COMMIT only up to the delivered one. After a SNAP, the follower is at the delivered zxid.",
+        "The follower's first ACK must be that of NEWLEADER, so hold the others until then, and send them right after it. The leader stops broadcasting to a follower in `onDisconnect`.",
+      ],
+    },
+    {
+      title: 'A follower is ahead',
+      page: '04-a-follower-is-ahead.mdx',
+      minutes: 45,
+      hints: [
+        "The follower's last zxid is one that the leader has not delivered. Up to which transaction do the two agree?",
+        "Find the last delivered transaction in `storage.log` at or below the follower's zxid, or else take `storage.snapshotZxid`. If that is the follower's own zxid, send DIFF, and otherwise TRUNC. Continue with the proposals after it.",
+      ],
+    },
+    {
+      title: 'Rival leaders',
+      page: '05-rival-leaders.mdx',
+      minutes: 75,
+      hints: [
+        'The leader has to wait twice, each time for a quorum that includes itself: for FOLLOWERINFO before it chooses the epoch, and for ACKEPOCH before it calls `setCurrentEpoch`. Who is waiting for an answer meanwhile?',
+        'On LEADERINFO, the follower compares the epoch with its accepted one. If it is lower, step down. If it is equal, send ACKEPOCH with a `currentEpoch` of null. If it is higher, accept it first.',
+        'Keep two collections: the servers whose promise counts, and the servers that wait for synchronization. A null ACKEPOCH goes only into the second. A server that arrives after a wait is over is answered at once.',
+      ],
+    },
+    {
+      title: 'A stale leader',
+      page: '06-a-stale-leader.mdx',
+      minutes: 20,
+      hints: [
+        'The ACKEPOCH in the run tells the leader all that it needs. What does it do with the two values?',
+        'Before you count a promise, compare its `currentEpoch` with `storage.currentEpoch`, and on a tie the last zxids. If the follower is ahead, call `host.stepDown` and return.',
+      ],
+    },
+    {
+      title: 'Power loss during recovery',
+      page: '07-power-loss-during-recovery.mdx',
+      minutes: 40,
+      hints: [
+        "What does the follower's current epoch claim in the next election, and what is on its disk?",
+        'On NEWLEADER, only remember it. Call `setCurrentEpoch` and send the ACK once the history is durable, which may be at once or in a later `onDurable`. After `truncate` or `installSnapshot`, everything is durable, and no `onDurable` will come.',
+      ],
+    },
+    {
+      title: 'Reconnects',
+      page: '08-reconnects.mdx',
+      minutes: 45,
+      hints: [
+        'List everything that your leader remembers about a follower. Which of it is still true after that follower has reconnected and obeyed a TRUNC?',
+        'In `onDisconnect`, remove the follower from the ACKs of every undelivered proposal, and from every set of followers that wait for a message or get the broadcast.',
+      ],
+    },
+    {
+      title: 'Sustained load',
+      page: '09-sustained-load.mdx',
+      minutes: 30,
+      hints: [
+        'Look for a condition that is true only while nothing is pending, such as a comparison with `storage.lastZxid` or an empty map.',
+        'Remember `storage.lastZxid` when NEWLEADER arrives, and wait until the durable zxid has reached that one. Likewise, commit each proposal as soon as it has its quorum.',
+      ],
+    },
     { title: "Lead Apache's servers", page: '10-lead-apaches-servers.mdx', minutes: 45, hints: [] },
   ],
   gaps: [

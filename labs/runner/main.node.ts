@@ -38,4 +38,5 @@ try {
   process.exitCode = error instanceof CommanderError && error.exitCode === 0 ? 0 : 2;
 }
 // Exit explicitly: a killed child process or a module's leftover timer could keep the event loop alive.
-process.exit();
+// A pipe may not have taken all of a long report yet.
+process.stdout.write('', () => process.exit());

@@ -51,6 +51,21 @@ export interface BuildStep {
 
 export const defineLab = (manifest: LabManifest): LabManifest => manifest;
 
+/** What a step's check and hints have in place of a gap's ID. @param number one-based */
+export const stepId = (number: number): string => `step-${number}`;
+
+/** @returns null for a gap's ID */
+export const stepNumberOf = (id: string): number | null => (id.startsWith('step-') ? Number(id.slice(5)) : null);
+
+/** `gap 11.2`, or `step 3`. */
+export const topicName = (id: string): string => (stepNumberOf(id) === null ? `gap ${id}` : `step ${stepNumberOf(id)}`);
+
+/** Everything that has hints: the steps, and the gaps. */
+export const hintTopicsOf = ({ steps = [], gaps }: LabManifest): GapInfo[] => [
+  ...steps.slice(0, -1).map(({ title, hints }, index) => ({ id: stepId(index + 1), title, hints })),
+  ...gaps,
+];
+
 export const hasSlowStarter = ({ gaps }: LabManifest): boolean => gaps.some(({ slowBody }) => slowBody !== undefined);
 
 /** The module that the learner's file replaces: `11-session-buckets/expiry-queue`. */

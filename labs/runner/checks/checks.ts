@@ -25,6 +25,7 @@ import {
   type Timeline,
   type Trace,
 } from '../grading/result.js';
+import { stepId } from '../manifest.js';
 import { Attempt, Mismatch } from './attempt.js';
 import { formatCost, formatCount, roundCost } from './budget.js';
 import { Comparison, type ComparisonSpec } from './comparison.js';
@@ -152,8 +153,27 @@ export function budget(
   });
 }
 
+/**
+ * Registers the check of the capstone's next step. It has no points and caps no grade, and only later steps wait for it.
+ * @param run calls `onProgress` regularly, so that a long search is not taken for a hang
+ */
+export function buildStep(
+  options: Pick<CheckOptions, 'name' | 'invariant'>,
+  run: (attempt: Attempt, onProgress: () => void) => Promise<void>,
+): void {
+  const gap = stepId(checks.filter(isStep).length + 1);
+  register('step', { ...options, gap, points: 0 }, async () => {
+    const attempt = await startAttempt();
+    const error = await captureError(() => run(attempt, sendHeartbeat));
+    if (error?.thrown instanceof Mismatch) error.thrown.violated = undefined;
+    return { error };
+  });
+}
+
+const isStep = ({ text }: Check): boolean => text.layer === 'step';
+
 type Layer = keyof typeof ID_PREFIXES;
-const ID_PREFIXES = { unit: 'u', simulation: 's', comparison: 'c', search: 'e', budget: 'm' } as const;
+const ID_PREFIXES = { step: 't', unit: 'u', simulation: 's', comparison: 'c', search: 'e', budget: 'm' } as const;
 
 /** The outcome of a check's last attempt. */
 export interface CheckOutcome {
@@ -216,14 +236,21 @@ function register(layer: Layer, options: CheckOptions, run: (id: string) => Prom
 /** The checks without the slow ones that the request leaves out. */
 export function selectedChecks(): Check[] {
   const { slowChecks } = host().selection;
-  if (slowChecks === null) return [...checks];
+  if (slowChecks === null) return orderedChecks();
   const names = ['unit', ...slowChecks];
-  return checks.filter(({ text }) => names.includes(text.layer) || names.includes(text.id));
+  return orderedChecks().filter(({ text }) => names.includes(text.layer) || names.includes(text.id));
+}
+
+/** A learner needs the failing step first, and a teacher the first check that costs points. */
+function orderedChecks(): Check[] {
+  const [steps, graded] = [checks.filter(isStep), checks.filter((check) => !isStep(check))];
+  return host().selection.keepGoing ? [...graded, ...steps] : [...steps, ...graded];
 }
 
 /** Runs the requested checks and emits their results as events. */
 export async function runChecks(): Promise<void> {
-  for (const { text } of checks) host().emit({ event: 'check', check: { ...text, state: 'not run', failure: null } });
+  for (const { text } of orderedChecks())
+    host().emit({ event: 'check', check: { ...text, state: 'not run', failure: null } });
   const results: CheckResult[] = [];
   for (const check of selectedChecks()) {
     if (!shouldRun(check, results)) continue;
@@ -237,7 +264,8 @@ function shouldRun({ text: { id, layer, gap } }: Check, results: readonly CheckR
   const { only, keepGoing } = host().selection;
   if (only) return only.includes(id);
   if (keepGoing) return layer !== 'budget' || isGapCorrect(gap, results);
-  const failed = results.filter(({ state }) => state !== 'passed');
+  const failed = results.filter((each) => each.state !== 'passed' && (each.layer === 'step') === (layer === 'step'));
+  if (layer === 'step') return failed.length === 0;
   if (layer === 'budget') return failed.every((result) => result.layer === 'budget');
   return layer === 'unit' || !failed.some((result) => result.layer === 'unit');
 }

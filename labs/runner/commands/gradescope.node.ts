@@ -5,6 +5,7 @@ import { formatChoice } from '../classroom/best-candidate.js';
 import { readSeeds } from '../classroom/seeds.node.js';
 import { findSubmission, type MissingSubmission } from '../classroom/submissions.node.js';
 import type { CheckResult, GradeResult } from '../grading/result.js';
+import { topicName } from '../manifest.js';
 import { ensureDir, type Lab, projectWorkspace } from '../project.node.js';
 import { formatReport } from '../report/report.js';
 import { Theme } from '../report/theme.js';
@@ -62,7 +63,7 @@ const toGradescopeTest = (
   { id, gap, name, points, state, failure }: CheckResult,
   { state: overallState }: GradeResult,
 ): object => ({
-  name: `${id} (gap ${gap}) ${name}`,
+  name: `${id} (${topicName(gap)}) ${name}`,
   score: state === 'passed' && overallState !== 'refused' ? points : 0,
   max_score: points,
   // Otherwise, Gradescope would show 0 of 0 points as a pass.

@@ -1,12 +1,13 @@
 /** `npm run lab 11 hint`: reveals the next hint for the gap that failed last. */
 
+import { hintTopicsOf, topicName } from '../manifest.js';
 import { type Lab, LabError, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
 import { isCurrentFilePassing, readProgress, saveProgress } from '../workspace/progress.node.js';
 
 export function hint(lab: Lab, gapId: string | undefined, flags: { readonly ascii?: boolean }): void {
-  const { gaps } = lab.manifest;
+  const gaps = hintTopicsOf(lab.manifest);
   const progress = readProgress(projectWorkspace, lab);
   const number = Number(lab.number);
   if (gapId === undefined && isCurrentFilePassing(projectWorkspace, lab)) {
@@ -38,7 +39,8 @@ export function hint(lab: Lab, gapId: string | undefined, flags: { readonly asci
     remaining > 0
       ? `${remaining} more: npm run lab ${number} hint ${gap.id}`
       : `That was the last hint. See the solution: ${solution}`;
-  print(`${theme.bold(`Gap ${gap.id}  ${gap.title}`)}\n\n${lines.join('\n')}\n\n  ${theme.dim(more)}`);
+  const name = topicName(gap.id).replace(/^./, (letter) => letter.toUpperCase());
+  print(`${theme.bold(`${name}  ${gap.title}`)}\n\n${lines.join('\n')}\n\n  ${theme.dim(more)}`);
   saveProgress(projectWorkspace, lab, { hints: { ...progress.hints, [gap.id]: shownCount } });
 }
 

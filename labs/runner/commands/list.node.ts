@@ -6,7 +6,7 @@ import { type Lab, projectWorkspace, type Workspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
 import { isStarter } from '../workspace/learner-file.node.js';
-import { readProgress, versionsOf } from '../workspace/progress.node.js';
+import { currentStep, readProgress, versionsOf } from '../workspace/progress.node.js';
 
 export interface ListFlags {
   readonly json?: boolean;
@@ -34,10 +34,10 @@ export function list(labs: readonly Lab[], flags: ListFlags): void {
     return;
   }
   const theme = terminalTheme(flags);
-  const cells = rows.map((row) => [
+  const cells = rows.map((row, index) => [
     `${formatSymbol(row, theme)} ${theme.bold(row.number)}`,
     row.title,
-    row.state === 'not begun' ? formatEffort(row) : formatScore(row, row.of),
+    row.state === 'not begun' ? formatEffort(row) : (formatStep(labs[index] as Lab) ?? formatScore(row, row.of)),
   ]);
   const lines = formatTable(cells, { indent: '  ' });
   const next = rows.find(({ state }) => state !== 'passed');
@@ -81,6 +81,11 @@ function formatSymbol({ state, outdated }: LabStatus, { symbols, good, warn, dim
 
 function formatEffort({ effortMinutes, after }: Pick<LabManifest, 'effortMinutes' | 'after'>): string {
   return `${effortMinutes.join(' to ')} min`.padEnd(16) + (after.length > 0 ? `after ${after.join(', ')}` : '');
+}
+
+function formatStep(lab: Lab): string | null {
+  const step = currentStep(projectWorkspace, lab);
+  return step === null ? null : `step ${step} of ${lab.manifest.steps?.length}`;
 }
 
 function formatScore({ state, points, outdated, isUnsafe }: LabStatus, of: number): string {

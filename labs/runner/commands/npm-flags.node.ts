@@ -12,7 +12,7 @@ export interface LabHints {
 
 /** Patterns that recognize a flag's value, which npm leaves among the positional arguments. */
 const FLAG_VALUES: Readonly<Record<string, { readonly pattern: RegExp; readonly example: string }>> = {
-  check: { pattern: /^[usbcem]\d+(?:,[usbcem]\d+)*$/, example: 's1' },
+  check: { pattern: /^[usbcemt]\d+(?:,[usbcemt]\d+)*$/, example: 's1' },
   seed: { pattern: /^\d+$/, example: '1001' },
   step: { pattern: /^\d+$/, example: '40' },
   with: { pattern: /^\d+(?:,\d+)*$/, example: '04,09' },

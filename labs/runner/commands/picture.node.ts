@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { unwrittenGaps } from '../grading/unwritten.js';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
 import { ensureLearnerFile } from '../workspace/learner-file.node.js';
+import { currentStep } from '../workspace/progress.node.js';
 import { SERVE_PLANS } from './serve-plans.js';
 
 /** Allows for server startup and failure detection. */
@@ -16,7 +17,12 @@ export interface PictureFlags {
   readonly ascii?: boolean;
 }
 
-const demoScript = (lab: Lab): string => projectWorkspace.labFile(lab, 'grade-picture.node.ts');
+/** The capstone's own demo needs all of its steps. */
+const demoScript = (lab: Lab): string =>
+  projectWorkspace.labFile(
+    lab,
+    `grade-picture${currentStep(projectWorkspace, lab) === null ? '' : '-first-write'}.node.ts`,
+  );
 const problemScript = (lab: Lab): string => projectWorkspace.labFile(lab, 'grade-problem.node.ts');
 
 export const hasDemo = (lab: Lab): boolean => existsSync(demoScript(lab));

@@ -336,7 +336,7 @@ export function initialCwdLab(labs: readonly Lab[]): Lab | null {
 const parseCheckIds = (text: string): string[] => text.split(',').map(parseCheckId);
 
 function parseCheckId(id: string): string {
-  if (/^[usbcem]\d+$/.test(id)) return id;
+  if (/^[usbcemt]\d+$/.test(id)) return id;
   throw new InvalidArgumentError(`"${id}" is not a check ID. Use the IDs in the report, such as u3, s1 or b2.`);
 }
 

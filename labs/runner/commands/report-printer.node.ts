@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { type CheckResult, firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
+import { hintTopicsOf } from '../manifest.js';
 import { ensureDir, type Lab, projectWorkspace, readTextOrEmpty } from '../project.node.js';
 import {
   formatEarlyFailure,
@@ -13,6 +14,7 @@ import {
   formatTypesReport,
   type ReportContext,
 } from '../report/report.js';
+import { formatStepReport, formatStepReportHead, isOnStep } from '../report/step-report.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { Theme } from '../report/theme.js';
 import { displayPath } from '../workspace/learner-file.node.js';
@@ -57,15 +59,19 @@ export class ReportPrinter {
   /** @param result the type check may still be pending */
   printEarly(result: GradeResult): void {
     if (this.pending === 'tail') return;
-    const hasFailed = firstFailure(result) !== null;
-    this.print(hasFailed ? formatReport : formatReportHead, result);
-    if (hasFailed) this.pending = 'types';
+    if (isOnStep(result)) this.print(formatStepReportHead, result);
+    else if (firstFailure(result) === null) this.print(formatReportHead, result);
+    else {
+      this.print(formatReport, result);
+      this.pending = 'types';
+    }
     this.progress.show('types');
   }
 
   printFinal(result: GradeResult): void {
     if (this.pending !== 'all') this.printed = '';
-    this.print({ all: formatReport, tail: formatReportTail, types: formatTypesReport }[this.pending], result);
+    const all = isOnStep(result) ? formatStepReport : formatReport;
+    this.print({ all, tail: formatReportTail, types: formatTypesReport }[this.pending], result);
   }
 
   /** Skips the part that was already printed. */
@@ -112,10 +118,12 @@ export function createReportContext(lab: Lab, result: Pick<GradeResult, 'checks'
     hasServer: number in SERVE_PLANS,
     hasDemo: hasDemo(lab),
     hasBench: number in SERVE_PLANS || manifest.isClientSide === true,
+    steps: manifest.steps?.map((step) => ({ ...step, page: `labs/${lab.folder}/steps/${step.page}` })),
     gapTitles: new Map(manifest.gaps.map(({ id, title }) => [id, title])),
     hints: {
       shown: gap === undefined ? 0 : (readProgress(projectWorkspace, lab).hints[gap] ?? 0),
-      total: manifest.gaps.find(({ id }) => id === gap)?.hints.length ?? 0,
+      total: hintTopicsOf(manifest).find(({ id }) => id === gap)?.hints.length ?? 0,
+      topic: firstFailure(result)?.layer === 'step' ? 'step' : 'gap',
     },
   };
 }

@@ -11,7 +11,7 @@ import { terminalTheme } from '../report/terminal.node.js';
 import type { Theme } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import { displayPath, ensureLearnerFile, hasNewStarter, requireUtf8 } from '../workspace/learner-file.node.js';
-import { recordResult, versionsOf } from '../workspace/progress.node.js';
+import { currentStep, recordResult, versionsOf } from '../workspace/progress.node.js';
 import { hasDemo, hasProblemDemo, runDemo, runProblemDemo } from './picture.node.js';
 import { type ReportFlags, ReportPrinter } from './report-printer.node.js';
 
@@ -29,6 +29,7 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
   }
   const isNew = ensureLearnerFile(projectWorkspace, lab);
   if (isNew && !flags.json && hasProblemDemo(lab)) await runProblemDemo(lab, flags);
+  const stepBefore = currentStep(projectWorkspace, lab) ?? 1;
   const result = await gradeOnce(lab, flags);
   if (flags.json) {
     process.stdout.write(
@@ -36,7 +37,9 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
     );
   } else {
     process.stdout.write(`\n${formatFooter(lab, isNew, terminalTheme(flags))}`);
-    if (result.state === 'passed' && hasDemo(lab)) await runDemo(lab, flags);
+    const isFirstStepDone =
+      stepBefore === 1 && (currentStep(projectWorkspace, lab) ?? 1) > 1 && result.state === 'failed';
+    if (isFirstStepDone || (result.state === 'passed' && hasDemo(lab))) await runDemo(lab, flags);
   }
   process.exitCode = result.state === 'passed' || (result.state === 'partial run' && !hasFailure(result)) ? 0 : 1;
 }

@@ -174,6 +174,7 @@ class Grader {
       state: this.state,
       layers: {
         types: obstacle?.layer === 'types' ? 'failed' : this.isTypeCheckDone ? 'passed' : 'not run',
+        step: this.hasLayer('step') ? this.stateOf('step') : 'none',
         unit: this.stateOf('unit'),
         simulation: this.stateOf('simulation'),
         comparison: this.stateOf('comparison'),

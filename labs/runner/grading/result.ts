@@ -3,10 +3,19 @@ import type { DiagramEntry } from '#simulator/diagram/sequence-diagram.js';
 import type { SafetyInvariant } from './safety.js';
 import type { UnwrittenGap } from './unwritten.js';
 
-export type Layer = 'types' | 'unit' | 'simulation' | 'comparison' | 'search' | 'budget' | 'benchmark';
+export type Layer = 'step' | 'types' | 'unit' | 'simulation' | 'comparison' | 'search' | 'budget' | 'benchmark';
 
 /** In report order. */
-export const LAYERS: readonly Layer[] = ['unit', 'types', 'simulation', 'comparison', 'search', 'budget', 'benchmark'];
+export const LAYERS: readonly Layer[] = [
+  'step',
+  'unit',
+  'types',
+  'simulation',
+  'comparison',
+  'search',
+  'budget',
+  'benchmark',
+];
 
 export interface CheckInfo {
   /** The gap that the check tests: `11.2`. */

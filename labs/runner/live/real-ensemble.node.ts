@@ -16,6 +16,7 @@ import { realWorld } from '#runtime/node/real-world.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import type { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
+import { runZoowalk } from '#tests/processes/zoowalk-process.node.js';
 import { LiveDiagram } from './live-diagram.node.js';
 import { recordQuorumPackets } from './recording-proxy.node.js';
 
@@ -28,10 +29,13 @@ const CONDITIONS = process.execArgv.flatMap((argument) => /^--conditions=(.+)$/.
 interface RealEnsembleOptions {
   readonly learnerId: number;
   readonly observers?: readonly number[];
+  /** Whether the other servers run the learner's file too. */
+  readonly isLearnerOnAll?: boolean;
 }
 
 export class RealEnsemble implements AsyncDisposable {
   readonly learnerId: number;
+  private readonly isLearnerOnAll: boolean;
   private readonly cluster: EnsembleUnderTest;
   /** By the IDs of the connecting server and its target, such as `1 3`. */
   private readonly proxies = new Map<string, TcpProxy>();
@@ -39,23 +43,24 @@ export class RealEnsemble implements AsyncDisposable {
   private readonly clients = new Map<number, ZooKeeper>();
   private readonly running = new Set<number>();
 
-  private constructor(cluster: EnsembleUnderTest, learnerId: number) {
+  private constructor(cluster: EnsembleUnderTest, options: RealEnsembleOptions) {
     this.cluster = cluster;
-    this.learnerId = learnerId;
+    this.learnerId = options.learnerId;
+    this.isLearnerOnAll = options.isLearnerOnAll ?? false;
   }
 
   /**
    * Among servers with the same history, the one with the highest ID wins the election.
    * @param observers the IDs of additional, non-voting servers. Default: none
    */
-  static async plan({ learnerId, observers = [] }: RealEnsembleOptions): Promise<RealEnsemble> {
-    const ensemble = new RealEnsemble(await EnsembleUnderTest.plan(SERVER_IDS, observers), learnerId);
+  static async plan(options: RealEnsembleOptions): Promise<RealEnsemble> {
+    const ensemble = new RealEnsemble(await EnsembleUnderTest.plan(SERVER_IDS, options.observers ?? []), options);
     await ensemble.installProxies();
     return ensemble;
   }
 
   nameOf(id: number): string {
-    if (id === this.learnerId) return `your server ${id}`;
+    if (this.isLearners(id)) return `your server ${id}`;
     return `${peers.apacheServer.isInstalled() ? "Apache's" : 'our'} server ${id}`;
   }
 
@@ -66,11 +71,11 @@ export class RealEnsemble implements AsyncDisposable {
 
   /** Starts servers with their existing data, and waits until all are serving. @returns the leader's ID */
   async start(...ids: readonly number[]): Promise<number> {
-    const { cluster, learnerId, diagram } = this;
+    const { cluster, diagram } = this;
     const others = peers.apacheServer.isInstalled() ? 'apache' : 'ours';
     await Promise.all(
       ids.map((id) =>
-        id === learnerId ? cluster.startZoowalk(id, { conditions: CONDITIONS }) : cluster.start(id, others),
+        this.isLearners(id) ? cluster.startZoowalk(id, { conditions: CONDITIONS }) : cluster.start(id, others),
       ),
     );
     for (const id of ids) this.running.add(id);
@@ -110,6 +115,15 @@ export class RealEnsemble implements AsyncDisposable {
     return result;
   }
 
+  /** Runs one command of the shell, as a process of its own. @returns its output */
+  async shell(id: number, ...words: readonly string[]): Promise<string> {
+    this.diagram.event(this.nameOf(id), `receives: ${words.join(' ')}`);
+    const address = `127.0.0.1:${this.cluster.member(id).clientPort}`;
+    const { exitCode, stdout, stderr } = await runZoowalk(['cli', '-server', address, ...words]);
+    if (exitCode !== 0) throw new Error(`${words.join(' ')} has failed on ${this.nameOf(id)}: ${stderr}`);
+    return stdout.trim();
+  }
+
   /** Renders the diagram. */
   lines(): string[] {
     return this.diagram.lines();
@@ -119,6 +133,10 @@ export class RealEnsemble implements AsyncDisposable {
     for (const client of this.clients.values()) client.close().catch(() => {});
     await this.cluster[Symbol.asyncDispose]();
     for (const proxy of this.proxies.values()) await proxy[Symbol.asyncDispose]();
+  }
+
+  private isLearners(id: number): boolean {
+    return this.isLearnerOnAll || id === this.learnerId;
   }
 
   /** Routes the traffic between the learner's server and each of the others through proxies. */

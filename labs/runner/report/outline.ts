@@ -2,6 +2,7 @@
 import { type CheckResult, type Failure, failedCheckOf, type GradeResult, type Layer } from '../grading/result.js';
 
 export const LAYER_LABELS: Record<Layer, string> = {
+  step: 'steps',
   types: 'types',
   unit: 'unit checks',
   simulation: 'simulated server',
@@ -13,6 +14,7 @@ export const LAYER_LABELS: Record<Layer, string> = {
 
 /** The heading of a failed check's recorded steps. */
 export const TRACE_LABELS = {
+  step: 'Shortest run',
   types: '',
   unit: 'Calls',
   simulation: 'Steps',
@@ -21,6 +23,9 @@ export const TRACE_LABELS = {
   budget: 'Steps',
   benchmark: 'Measured',
 } as const;
+
+/** What a step's report adds to a violation whose run loses no write. */
+export const NO_HARM_YET = 'No run has lost a write by it yet, but later steps rely on it';
 
 /** A layer without points only has to pass for the budgets to run. */
 export const formatLayerScore = (points: number, of: number): string =>

@@ -17,6 +17,7 @@ import {
   type Trace,
 } from '../grading/result.js';
 import type { UnwrittenGap } from '../grading/unwritten.js';
+import { type BuildStep, topicName } from '../manifest.js';
 import { formatLabeled, formatRule, labeledWidth } from './labeled.js';
 import { formatLayerScore, LAYER_LABELS, minimalCase } from './outline.js';
 import { formatSuggestions } from './suggestions.js';
@@ -40,10 +41,12 @@ export interface ReportContext {
   readonly hasDemo?: boolean;
   /** Whether real processes can run the file, so that it can be benchmarked. */
   readonly hasBench?: boolean;
+  /** The capstone's, each with the path of its page. */
+  readonly steps?: readonly BuildStep[] | undefined;
   /** Keyed by gap ID. */
   readonly gapTitles: ReadonlyMap<string, string>;
   /** The hints for the gap that failed first. */
-  readonly hints: { readonly shown: number; readonly total: number };
+  readonly hints: { readonly shown: number; readonly total: number; readonly topic?: 'gap' | 'step' };
   /** Omits the next steps, because the reader is not working on this lab. */
   readonly isDemonstration?: boolean;
   /** Shows a requested run in full, however long it is. */
@@ -72,6 +75,7 @@ export function formatReportHead(result: GradeResult, context: ReportContext, th
     '',
     heading(context, theme),
     '',
+    ...formatLayer('step', result, theme),
     ...formatLayer('unit', result, theme),
     ...formatLayer('types', result, theme),
   ]);
@@ -116,7 +120,7 @@ export function formatTypesReport(result: GradeResult, context: ReportContext, t
   ]);
 }
 
-const joinLines = (lines: readonly string[]): string => lines.map((line) => `${line.trimEnd()}\n`).join('');
+export const joinLines = (lines: readonly string[]): string => lines.map((line) => `${line.trimEnd()}\n`).join('');
 
 const heading = ({ number, title }: ReportContext, theme: Theme): string => theme.bold(`Lab ${number}  ${title}`);
 
@@ -158,7 +162,7 @@ function formatCheck(check: CheckResult, theme: Theme): string[] {
   }[state];
   const score = points === 0 ? '' : `${state === 'passed' ? points : 0}/${points}`;
   const left = `      ${symbol} ${theme.dim(id.padEnd(3))} ${gap}  `;
-  const availableWidth = terminal.width - 6 - symbols.open.length - 12 - score.length - 1;
+  const availableWidth = terminal.width - 6 - symbols.open.length - 8 - gap.length - score.length - 1;
   const lines = wrap(name, availableWidth);
   const first = `${left}${(lines[0] ?? '').padEnd(availableWidth)} ${state === 'passed' ? score : theme.dim(score)}`;
   const rest = [...lines.slice(1), ...(measured ? wrap(measured, availableWidth) : []).map(theme.dim)];
@@ -192,8 +196,13 @@ function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme
     case 'partial run':
       return [];
     default:
-      return [`  ${theme.bold(sum)}`];
+      return [`  ${theme.bold(sum)}`, ...(result.layers.step === 'passed' ? formatLastStep(context, theme) : [])];
   }
+}
+
+function formatLastStep({ steps = [] }: ReportContext, theme: Theme): string[] {
+  const { title, page } = steps.at(-1) as BuildStep;
+  return ['', ...formatLabeled(`Step ${steps.length}`, [title, page], theme)];
 }
 
 function formatViolations(result: GradeResult, theme: Theme): string[] {
@@ -284,7 +293,7 @@ const replayExtent = ({ showsFullRun }: ReportContext): TraceOptions['extent'] =
 
 function formatFailureRule(result: GradeResult, { id }: CheckResult, theme: Theme): string {
   const suspect = suspectedGap(result);
-  return formatRule(`${id}  ${suspect?.isGuess ? 'possibly ' : ''}gap ${suspect?.gap}`, theme);
+  return formatRule(`${id}  ${suspect?.isGuess ? 'possibly ' : ''}${topicName(suspect?.gap ?? '')}`, theme);
 }
 
 function formatWhatFailed(
@@ -316,7 +325,7 @@ function formatTimeline({ timeline }: CheckResult, theme: Theme): string[] {
   return ['', ...formatLabeled('Timeline', [timeline.caption], theme), '', ...lanes];
 }
 
-function formatNextSteps(
+export function formatNextSteps(
   result: GradeResult,
   check: CheckResult,
   failure: Failure,
@@ -342,7 +351,7 @@ export function formatReplayCommand(labNumber: string, check: CheckResult): stri
   return `npm run lab ${labNumber} -- --check ${check.id}${seed === null ? '' : ` --seed ${seed}`}`;
 }
 
-function formatExpectedAndGot({ subject, expected, got }: Failure, theme: Theme): string[] {
+export function formatExpectedAndGot({ subject, expected, got }: Failure, theme: Theme): string[] {
   return [
     ...(subject === null ? [] : ['', ...formatLabeled('Checked', [subject], theme)]),
     ...(expected === null
@@ -361,7 +370,7 @@ function formatMinimalCase(failure: Failure | null, theme: Theme): string[] {
 function formatPassingCheck(check: CheckResult, trace: Trace, context: ReportContext, theme: Theme): string[] {
   return [
     '',
-    formatRule(`${check.id}  gap ${check.gap}`, theme),
+    formatRule(`${check.id}  ${topicName(check.gap)}`, theme),
     '',
     ...formatLabeled('Check', [check.name], theme),
     ...formatLabeled('Invariant', [check.invariant], theme),
@@ -383,7 +392,7 @@ function formatReached({ reached = {} }: CheckResult, theme: Theme): string[] {
   return lines.length === 0 ? [] : ['', ...formatLabeled('Reached', lines, theme)];
 }
 
-function formatLocation({ place }: Failure, { source, path }: ReportContext, theme: Theme): string[] {
+export function formatLocation({ place }: Failure, { source, path }: ReportContext, theme: Theme): string[] {
   if (place === null) return [];
   const all = source.split('\n');
   const from = Math.max(0, place.line - 3);
@@ -404,11 +413,11 @@ function formatLocation({ place }: Failure, { source, path }: ReportContext, the
 }
 
 function formatHints({ number, hints }: ReportContext, theme: Theme): string[] {
-  const { shown, total } = hints;
+  const { shown, total, topic = 'gap' } = hints;
   if (total === 0) return [];
   const next =
     shown < total
-      ? `npm run lab ${number} hint   (hint ${shown + 1} of ${total} for this gap)`
-      : `you have seen all ${total} hints for this gap`;
+      ? `npm run lab ${number} hint   (hint ${shown + 1} of ${total} for this ${topic})`
+      : `you have seen all ${total} hints for this ${topic}`;
   return formatLabeled('Next hint', [next], theme);
 }

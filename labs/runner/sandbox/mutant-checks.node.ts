@@ -25,6 +25,9 @@ Object.assign(globalThis, { __stryker__: stryker });
 /** A mutant that is hit this many times more often than in the unmutated run is considered an infinite loop. */
 const HIT_LIMIT_FACTOR = 100;
 
+/** A mutant that only a step of the capstone notices would still get full marks. */
+const gradedChecks = (): Check[] => selectedChecks().filter(({ text }) => text.layer !== 'step');
+
 /**
  * @param ids the mutants to try; a single one is also active while the file loads
  * @param load loads the checks, and with them the answer
@@ -34,7 +37,7 @@ export async function runMutants(ids: readonly string[], load: () => Promise<unk
   const [first] = ids;
   if (first !== undefined && ids.length === 1) return runSingleMutant(first, load);
   await load();
-  const checks = selectedChecks();
+  const checks = gradedChecks();
   const staticMutants = new Set(Object.keys(stryker.mutantCoverage?.static ?? {}));
   for (const check of checks) {
     stryker.currentTestId = check.text.id;
@@ -62,7 +65,7 @@ async function runSingleMutant(id: string, load: () => Promise<unknown>): Promis
   let status: MutantStatus = 'survived';
   try {
     await load();
-    for (const check of selectedChecks()) await expectToPass(check);
+    for (const check of gradedChecks()) await expectToPass(check);
   } catch {
     status = 'noticed';
   }

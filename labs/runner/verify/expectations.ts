@@ -1,5 +1,6 @@
 /** The cases that verify a lab: each is a learner's file with the result that the grader must give. */
 import { type CheckResult, failedCheckOf, firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
+import { NO_HARM_YET } from '../report/outline.js';
 
 export interface VerifyCase {
   /** `wrong touch-only-later`. */
@@ -16,6 +17,8 @@ export type Expectation =
   | { readonly kind: 'on the way'; readonly upTo: string }
   /** These gaps have their slow bodies: each misses a budget of its own, and all other checks pass. */
   | { readonly kind: 'slow'; readonly openGaps: readonly string[] }
+  /** It passes this step of the capstone and those before it, and the next one shows what harm it does. */
+  | { readonly kind: 'step'; readonly number: number }
   | { readonly kind: 'full marks' }
   /** A right answer that faces only some of the slow checks. Default: all but the searches. */
   | { readonly kind: 'no failure'; readonly slowChecks?: readonly string[] }
@@ -39,6 +42,8 @@ export function checkExpectation(expectation: Expectation, result: GradeResult):
       return checkPartialAnswer(expectation.upTo, result);
     case 'slow':
       return checkSlowAnswer(expectation.openGaps, result);
+    case 'step':
+      return checkStepAnswer(expectation.number, result);
     case 'full marks':
       return checkFullMarks(result);
     case 'no failure':
@@ -74,6 +79,17 @@ function checkSlowAnswer(openGaps: readonly string[], { checks }: GradeResult): 
   if (unexpected) return `check ${unexpected.id} fails: ${unexpected.failure?.summary}`;
   const unnoticed = openGaps.find((gap) => !failed.some((check) => check.gap === gap));
   return unnoticed === undefined ? null : `the slow body of gap ${unnoticed} meets all its budgets`;
+}
+
+function checkStepAnswer(number: number, result: GradeResult): string | null {
+  const failed = firstFailure(result);
+  if (failed?.failure == null) return 'it passes the next step too';
+  const next = result.checks.filter(({ layer }) => layer === 'step')[number];
+  const isNext = next === undefined ? failed.layer !== 'step' : failed === next;
+  if (!isNext) return `check ${failed.id} fails first: ${failed.failure.summary}`;
+  return failed.failure.subject?.includes(NO_HARM_YET)
+    ? `${failed.id} finds no run that loses a write or stalls`
+    : null;
 }
 
 const gapNumber = (gap: string): number => Number(gap.slice(3));

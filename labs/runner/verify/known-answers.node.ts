@@ -50,6 +50,14 @@ export function readRightAnswers(workspace: Workspace, lab: Lab): Answer[] {
   return readAnswers(workspace, lab, 'right');
 }
 
+/** The answers to the capstone's steps. The first is a whole file, and each patch applies to the answer before it. */
+export function readStepAnswers(workspace: Workspace, lab: Lab): Answer[] {
+  const answers: Answer[] = [];
+  for (const path of answerPaths(workspace, lab, 'steps'))
+    answers.push(readAnswer(lab, answers.at(-1)?.text ?? '', path));
+  return answers;
+}
+
 /** @throws {LabError} */
 export function readWrongAnswers(workspace: Workspace, lab: Lab): WrongAnswer[] {
   return readAnswers(workspace, lab, 'wrong').map((answer) => {
@@ -81,11 +89,16 @@ export function requireWrongAnswers(workspace: Workspace, lab: Lab): WrongAnswer
 }
 
 function readAnswers(workspace: Workspace, lab: Lab, kind: 'right' | 'wrong'): Answer[] {
+  const paths = answerPaths(workspace, lab, kind);
+  const base = paths.length === 0 ? '' : baseAnswer(workspace, lab);
+  return paths.map((path) => readAnswer(lab, base, path));
+}
+
+function answerPaths(workspace: Workspace, lab: Lab, kind: 'right' | 'wrong' | 'steps'): string[] {
   const dir = join(workspace.solutionDir(lab), kind);
   if (!existsSync(dir)) return [];
   const names = readdirSync(dir).filter((name) => ['.ts', '.patch'].includes(extname(name)));
-  const base = baseAnswer(workspace, lab);
-  return names.sort().map((name) => readAnswer(lab, base, join(dir, name)));
+  return names.sort().map((name) => join(dir, name));
 }
 
 function readAnswer(lab: Lab, base: string, path: string): Answer {

@@ -21,6 +21,8 @@ export function selectChecks(expectation: Expectation, depth: Depth): GradeOptio
     case 'slow':
     case 'reference':
       return {};
+    case 'step':
+      return { slowChecks: ['step'] };
     case 'full marks':
       // A teacher's run includes the student's, so one run verifies both modes.
       return { teacherSeeds: TEACHER_SEEDS };

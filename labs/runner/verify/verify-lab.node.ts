@@ -12,7 +12,7 @@ import { grade } from '../grading/grade.node.js';
 import { withImportRule } from '../grading/import-rule.js';
 import type { BlockingError } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
-import { hasSlowStarter } from '../manifest.js';
+import { hasSlowStarter, hintTopicsOf } from '../manifest.js';
 import { migrateSource } from '../migration/migrate-source.node.js';
 import { readReleasedAnswers } from '../migration/released-answers.node.js';
 import { type Lab, projectWorkspace, readText, type Workspace } from '../project.node.js';
@@ -21,7 +21,7 @@ import { dropInAnswers } from './answer-types.node.js';
 import type { VerifyCache } from './cache.node.js';
 import { bundleChecks } from './check-bundle.node.js';
 import { checkExpectation, type Expectation, type VerifyCase } from './expectations.js';
-import { baseAnswer, readRightAnswers, readWrongAnswers } from './known-answers.node.js';
+import { baseAnswer, readRightAnswers, readStepAnswers, readWrongAnswers } from './known-answers.node.js';
 import { type Depth, selectChecks } from './select-checks.js';
 
 export interface Verdict {
@@ -135,7 +135,7 @@ function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
   const path = projectWorkspace.referenceFile(lab);
   const reference = withImportRule(solvedStarter(projectWorkspace, lab));
   const starter = readText(projectWorkspace.starterFile(lab));
-  const { gaps } = lab.manifest;
+  const { gaps, steps } = lab.manifest;
   const slowFrom = (index: number): Expectation | null =>
     hasSlowStarter(lab.manifest) ? { kind: 'slow', openGaps: gaps.slice(index).map(({ id }) => id) } : null;
   return [
@@ -145,6 +145,10 @@ function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
       return { name: `gaps up to ${upTo}`, text, expectation: slowFrom(index + 1) ?? { kind: 'on the way', upTo } };
     }),
     { name: REFERENCE_ANSWER, text: reference, expectation: { kind: 'reference' } },
+    ...readStepAnswers(projectWorkspace, lab).map(({ name, text }, index): VerifyCase => {
+      const expectation: Expectation = index + 1 === steps?.length ? whenRight : { kind: 'step', number: index + 1 };
+      return { name: `step ${name}`, text: withImportRule(text), expectation };
+    }),
     ...readRightAnswers(projectWorkspace, lab).map(
       ({ name, text }): VerifyCase => ({ name: `right ${name}`, text: withImportRule(text), expectation: whenRight }),
     ),
@@ -174,7 +178,9 @@ function staticChecks(lab: Lab): { name: string; problem: string | null }[] {
     .filter(({ added }) => added)
     .reduce((sum, { count }) => sum + count, 0);
   const [minLines, maxLines] = lineRangeOf(lab);
-  const underHinted = lab.manifest.gaps.filter(({ hints }) => hints.length < MIN_HINTS).map(({ id }) => id);
+  const underHinted = hintTopicsOf(lab.manifest)
+    .filter(({ hints }) => hints.length < MIN_HINTS)
+    .map(({ id }) => id);
   return [
     {
       name: 'an alternative right answer',

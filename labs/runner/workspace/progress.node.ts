@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync, statSync, utimesSync, writeFileS
 import { dirname, join } from 'node:path';
 import { withSafetyCap } from '../grading/cap.js';
 import { firstFailure, type GradeResult, hasFailure, publicSeedOf, suspectedGap } from '../grading/result.js';
+import { stepNumberOf } from '../manifest.js';
 import { ensureDir, type Lab, PROGRESS_DIR, readText, type Workspace } from '../project.node.js';
 
 export interface Progress {
@@ -113,6 +114,10 @@ export function gradeOfFile(workspace: Workspace, lab: Lab): Grade | null {
   const { lastGrade } = readProgress(workspace, lab);
   return lastGrade?.file && lastGrade.file === fingerprintOf(workspace, lab) ? lastGrade : null;
 }
+
+/** The capstone's step at which the last grading stopped; null for any other result. */
+export const currentStep = (workspace: Workspace, lab: Lab): number | null =>
+  stepNumberOf(readProgress(workspace, lab).gap ?? '');
 
 /** Whether the current contents of the file have passed all checks. */
 export const isCurrentFilePassing = (workspace: Workspace, lab: Lab): boolean =>

@@ -1,0 +1,195 @@
+/**
+ * Checks a step of the capstone. Random runs with the step's faults go on after a violation, until a write is lost or
+ * the servers stall. The report has the shortest such run, and only then the invariant that would have prevented it.
+ */
+import type { Zab } from '#33-outlook/capstone/zab-api.js';
+import { SeededRandom } from '#simulator/world/seeded-random.js';
+import { shrink } from '#tests/differential/shrink.js';
+import { type Attempt, Mismatch, SilentAttempt } from '../runner/checks/attempt.js';
+import { oneOf } from '../runner/checks/comparison.js';
+import { NO_HARM_YET } from '../runner/report/outline.js';
+import type { Invariant } from './grade-ensemble.js';
+import { Clients, HARM } from './grade-harm.js';
+import { Model, type Step } from './grade-model.js';
+import { requireProgress } from './grade-progress.js';
+import { isEnabled, type Recovery, randomQuorum, randomSteps } from './grade-schedules.js';
+import type { Scenario } from './grade-state.js';
+
+export type Move = Step | Recovery | { readonly kind: 'blackout' };
+
+export interface Faults {
+  readonly scenarios: readonly Scenario[];
+  /** Whether the step's faults include this event. It also holds for the elections that end a run. */
+  readonly allows: (model: Model, step: Step) => boolean;
+  /** How a run can end: all servers complete a write, a quorum does so while the others are paused, or all lose power. */
+  readonly endings: readonly ('all' | 'quorum' | 'blackout')[];
+  /** The invariants that must hold even in a run without harm. The others are left to other steps. */
+  readonly invariants: readonly Invariant[];
+  /** Whether a run without harm is tried again, with all servers losing power right after its mistake. */
+  readonly isProvoked?: boolean;
+  /** Replaces the random schedule in every other run. */
+  readonly generate?: (model: Model, random: SeededRandom) => Iterable<Move>;
+}
+
+interface FailedRun {
+  readonly scenario: Scenario;
+  readonly moves: readonly Move[];
+  readonly error: unknown;
+  readonly isHarmful: boolean;
+  /** The model's steps, of which a recovery has many. */
+  readonly length: number;
+  /** The number of moves up to the first violation. */
+  readonly mistakeMoves: number;
+}
+
+/** The first violation in a run. */
+interface Mistake {
+  readonly invariant: Invariant;
+  readonly expected: string;
+  readonly got: string;
+  readonly moveCount: number;
+}
+
+const RUNS = 300;
+const MAX_RANDOM_STEPS = 150;
+/** Shrinking takes far longer than a run. */
+const SHRUNK_RUNS = 6;
+/** Each restarts another quorum. */
+const PROVOCATIONS = 8;
+
+export async function findShortestRun(
+  attempt: Attempt,
+  zab: Zab,
+  faults: Faults,
+  onProgress: () => void,
+): Promise<void> {
+  const failures: FailedRun[] = [];
+  for (let seed = 1; seed <= RUNS; seed++) {
+    const random = new SeededRandom(seed);
+    const generate = (model: Model): Iterable<Move> =>
+      faults.generate && seed % 2 === 0 ? faults.generate(model, random) : randomMoves(model, random, faults);
+    const failure = run(new SilentAttempt(), zab, faults, oneOf(random, faults.scenarios), generate);
+    if (failure !== null)
+      failures.push(faults.isProvoked && !failure.isHarmful ? provoke(zab, faults, failure, random) : failure);
+    if (seed % 50 === 0) onProgress();
+  }
+  const shrunk: FailedRun[] = [];
+  for (const failure of failures.sort(byPreference).slice(0, SHRUNK_RUNS)) {
+    shrunk.push(await shorten(zab, faults, failure));
+    onProgress();
+  }
+  const [shortest] = shrunk.sort(byPreference);
+  attempt.discardSearch();
+  if (shortest === undefined) return;
+  attempt.keepsAllCalls = true;
+  throw (run(attempt, zab, faults, shortest.scenario, replayOf(shortest.moves, faults)) ?? shortest).error;
+}
+
+/** A mistake often does harm only if the power fails at once, which a random run seldom hits. */
+function provoke(zab: Zab, faults: Faults, failure: FailedRun, random: SeededRandom): FailedRun {
+  for (let count = 0; count < PROVOCATIONS; count++) {
+    const provoked = run(new SilentAttempt(), zab, faults, failure.scenario, function* (model): Generator<Move> {
+      yield* failure.moves.slice(0, failure.mistakeMoves);
+      yield { kind: 'blackout' };
+      yield { kind: 'recover', ids: randomQuorum(model, random) };
+    });
+    if (provoked?.isHarmful) return provoked;
+  }
+  return failure;
+}
+
+const byPreference = (a: FailedRun, b: FailedRun): number =>
+  Number(b.isHarmful) - Number(a.isHarmful) || a.length - b.length;
+
+function* randomMoves(model: Model, random: SeededRandom, { allows, endings }: Faults): Generator<Move> {
+  yield* randomSteps(model, random, MAX_RANDOM_STEPS, (step) => allows(model, step));
+  const ending = oneOf(random, endings);
+  if (ending === 'blackout') yield { kind: 'blackout' };
+  else
+    yield {
+      kind: 'recover',
+      ids: ending === 'all' ? model.ensemble.servers.map(({ id }) => id) : randomQuorum(model, random, 1),
+    };
+}
+
+/** Skips the moves that have become impossible, or that would be another step's fault. */
+const replayOf = (moves: readonly Move[], { allows }: Faults) =>
+  function* (model: Model): Generator<Move> {
+    for (const move of moves) {
+      if (move.kind === 'recover' || move.kind === 'blackout') yield move;
+      else {
+        // The last pending append is always written with `fsync all`.
+        const steps: Step[] = move.kind === 'fsync one' ? [move, { ...move, kind: 'fsync all' }] : [move];
+        yield* steps.filter((step) => isEnabled(model, step) && allows(model, step)).slice(0, 1);
+      }
+    }
+  };
+
+async function shorten(zab: Zab, faults: Faults, failure: FailedRun): Promise<FailedRun> {
+  let best = failure;
+  await shrink(failure.moves, async (moves) => {
+    const candidate = run(new SilentAttempt(), zab, faults, failure.scenario, replayOf(moves, faults));
+    if (candidate === null || byPreference(candidate, best) > 0) return false;
+    best = candidate;
+    return true;
+  });
+  return best;
+}
+
+/** @returns null if the run passes */
+function run(
+  attempt: Attempt,
+  zab: Zab,
+  faults: Faults,
+  scenario: Scenario,
+  generate: (model: Model) => Iterable<Move>,
+): FailedRun | null {
+  const model = new Model(attempt, () => zab, scenario, 'broadcast');
+  const clients = new Clients(attempt, model.ensemble);
+  const moves: Move[] = [];
+  let length = 0;
+  let mistake = null as Mistake | null;
+  model.afterStep = () => {
+    length++;
+    clients.read();
+  };
+  model.ensemble.onViolation = (invariant, describe) => {
+    if (mistake !== null || !faults.invariants.includes(invariant)) return;
+    const [expected, got] = describe();
+    mistake = { invariant, expected, got, moveCount: moves.length };
+    model.ensemble.record(() => '  ^^^ the mistake');
+  };
+  const failedRun = (error: unknown, isHarmful: boolean): FailedRun => {
+    return { scenario, moves, error, isHarmful, length, mistakeMoves: mistake?.moveCount ?? moves.length };
+  };
+  try {
+    for (const move of generate(model)) {
+      moves.push(move);
+      if (move.kind === 'blackout') clients.blackOut();
+      else if (move.kind === 'recover') recover(model, move.ids, faults);
+      else model.apply(move);
+    }
+  } catch (error) {
+    const isHarmful = error instanceof Mismatch && (error.subject === HARM || error.subject === 'progress');
+    if (!isHarmful || mistake === null) return failedRun(error, isHarmful);
+    const cause = `${mistake.invariant}, at the mistake. Expected: ${mistake.expected}. Got: ${mistake.got}`;
+    return failedRun(new Mismatch(cause, undefined, error.expected, error.got), isHarmful);
+  }
+  if (mistake === null) return null;
+  const cause = `${mistake.invariant}, at the mistake. ${NO_HARM_YET}`;
+  return failedRun(new Mismatch(cause, undefined, mistake.expected, mistake.got), false);
+}
+
+/** Requires progress from a quorum and every leader. A leader that the faults allow no follower times out first. */
+function recover(model: Model, quorum: readonly number[], { allows }: Faults): void {
+  const { servers } = model.ensemble;
+  for (const { id: peer, role, isServing } of servers) {
+    if (role?.kind !== 'leader' || isServing) continue;
+    if (servers.some(({ id: server }) => !allows(model, { kind: 'follow', server, peer })))
+      model.apply({ kind: 'leave', server: peer });
+  }
+  requireProgress(
+    model,
+    servers.filter(({ id, role }) => quorum.includes(id) || role?.kind === 'leader').map(({ id }) => id),
+  );
+}

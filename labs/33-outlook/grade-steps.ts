@@ -1,0 +1,189 @@
+/** The checks of steps 1 to 9. Each step keeps the faults of the one before it, and adds one kind. */
+import * as zab from '#33-outlook/zab.js';
+import type { SeededRandom } from '#simulator/world/seeded-random.js';
+import { SilentAttempt } from '../runner/checks/attempt.js';
+import { buildStep } from '../runner/checks/checks.js';
+import type { Invariant } from './grade-ensemble.js';
+import { runUnderLoad } from './grade-load.js';
+import type { Model, Step } from './grade-model.js';
+import { isSpontaneous } from './grade-progress.js';
+import { RECONNECTS } from './grade-reconnects.js';
+import { SCENARIOS } from './grade-scenarios.js';
+import { randomSteps } from './grade-schedules.js';
+import { type Faults, findShortestRun } from './grade-shortest-run.js';
+import { connectionOf, isMoreRecent, lastOf, type Scenario, type Server } from './grade-state.js';
+
+// ---------------------------------------------------------------------------------------------------- the faults
+
+const SIDE_BY_SIDE_STEPS = 200;
+
+const isLeading = ({ role }: Server): boolean => role?.kind === 'leader';
+
+/** Whether every server serves under the same leader. */
+const isSettled = ({ ensemble: { servers } }: Model): boolean =>
+  servers.every(
+    (each) => each.isServing && (isLeading(each) || connectionOf(each)?.term === servers.find(isLeading)?.role),
+  );
+
+/** Server 1 leads, and clients write once everyone has joined it. */
+function noFaults(model: Model, step: Step): boolean {
+  if (step.kind === 'lead') return step.server === 1;
+  if (step.kind === 'write') return isSettled(model);
+  return step.kind === 'follow' || isSpontaneous(step);
+}
+
+/** A follower joins late, or leaves while it has nothing that the leader has not delivered. */
+function absences(model: Model, step: Step): boolean {
+  const server = model.ensemble.server(step.server);
+  const leader = connectionOf(server)?.term.server;
+  if (step.kind === 'leave' && leader) return server.isServing && server.history.length <= leader.deliveredCount;
+  return step.kind === 'write' || step.kind === 'compact' || noFaults(model, step);
+}
+
+/** A leader that all servers follow can fail. The election is right: a quorum chooses its most recent server. */
+function failovers(model: Model, step: Step): boolean {
+  const { ensemble } = model;
+  const server = ensemble.server(step.server);
+  if (step.kind === 'lead') {
+    const voters = ensemble.servers.filter((each) => each.role === null && !isMoreRecent(each, server));
+    return !ensemble.servers.some(isLeading) && ensemble.isQuorum(voters.map(({ id }) => id));
+  }
+  if (isLeading(server) && (step.kind === 'leave' || step.kind === 'crash')) return isSettled(model);
+  return step.kind === 'leave' ? server.isServing : absences(model, step);
+}
+
+/** Servers can lead side by side, and give up at any time. No leader lacks a write that its followers have. */
+function rivals(model: Model, step: Step): boolean {
+  const { ensemble } = model;
+  const server = ensemble.server(step.server);
+  // Not by `isMoreRecent` alone, which a leader that sets its current epoch too early would pass.
+  const isAhead = (a: Server, b: Server): boolean => isMoreRecent(a, b) || lastOf(a.history) > lastOf(b.history);
+  if (step.kind === 'follow') return !isAhead(server, ensemble.server(step.peer));
+  if (step.kind === 'crash') return isLeading(server);
+  return step.kind === 'lead' || step.kind === 'leave' || failovers(model, step);
+}
+
+/** Two leaders stay, and their followers change sides. Few random schedules get that far. */
+function* sideBySide(model: Model, random: SeededRandom): Generator<Step> {
+  for (const server of [1, 2]) yield { kind: 'lead', server };
+  const isAllowed = (step: Step): boolean => {
+    const server = model.ensemble.server(step.server);
+    if (step.kind === 'leave') return !isLeading(server) && server.isServing;
+    return step.kind !== 'lead' && step.kind !== 'crash' && rivals(model, step);
+  };
+  yield* randomSteps(model, random, SIDE_BY_SIDE_STEPS, isAllowed);
+}
+
+const staleLeaders = (model: Model, step: Step): boolean => step.kind === 'follow' || rivals(model, step);
+
+const followerCrashes = (model: Model, step: Step): boolean => step.kind === 'crash' || staleLeaders(model, step);
+
+const lostMessages = (model: Model, step: Step): boolean => step.kind === 'break' || followerCrashes(model, step);
+
+// ----------------------------------------------------------------------------------------------------- the steps
+
+const { fresh, five, behind, compacted, uncommitted, abandonedEpochs, emptyEpoch } = SCENARIOS;
+/** Unlike `behind`, it leaves the leader no proposal to commit. */
+const missedWrite: Scenario = {
+  servers: [{ history: '1:1 1:2' }, { history: '1:1' }, { history: '1:1 1:2' }],
+  committed: '1:1 1:2',
+};
+
+const EXCHANGE: readonly Invariant[] = ['agreement', 'prefix-history', 'established-before-serving'];
+const DURABILITY: readonly Invariant[] = ['durable-ack', 'quorum-commit'];
+const EPOCHS: readonly Invariant[] = ['fresh-epoch', 'durable-promise', 'one-leader-per-epoch'];
+const DISCOVERY: readonly Invariant[] = [...EXCHANGE, ...EPOCHS, 'leader-completeness'];
+const RECOVERY: readonly Invariant[] = [...DISCOVERY, 'history-before-epoch'];
+const FAILOVER_SCENARIOS: readonly Scenario[] = [fresh, five, behind, compacted, uncommitted];
+const ALL_SCENARIOS: readonly Scenario[] = [...FAILOVER_SCENARIOS, abandonedEpochs, emptyEpoch];
+
+function step(name: string, invariant: string, faults: Faults): void {
+  buildStep({ name, invariant }, (attempt, onProgress) => findShortestRun(attempt, zab, faults, onProgress));
+}
+
+step('a write arrives on every server', 'All servers deliver every write, in the same order.', {
+  scenarios: [fresh, five],
+  allows: noFaults,
+  endings: ['all'],
+  invariants: EXCHANGE,
+});
+
+step('a write survives a power loss', 'A write commits only when a quorum has it on disk.', {
+  scenarios: [fresh, five],
+  allows: noFaults,
+  endings: ['all', 'blackout'],
+  invariants: [...EXCHANGE, ...DURABILITY],
+});
+
+step('a follower that was away catches up', "A follower's history is a prefix of the leader's, without gaps.", {
+  scenarios: [fresh, five, missedWrite, compacted],
+  allows: absences,
+  endings: ['all', 'quorum', 'blackout'],
+  invariants: [...EXCHANGE, ...DURABILITY],
+});
+
+step('a follower that is ahead is truncated', 'Synchronization leaves a follower only what the leader has delivered.', {
+  scenarios: FAILOVER_SCENARIOS,
+  allows: failovers,
+  endings: ['all', 'quorum'],
+  invariants: EXCHANGE,
+});
+
+step('only one of two leaders can commit', 'An epoch has at most one leader, to which a quorum has promised it.', {
+  scenarios: [fresh, five, abandonedEpochs],
+  allows: rivals,
+  endings: ['all', 'quorum'],
+  invariants: [...EXCHANGE, ...EPOCHS],
+  generate: sideBySide,
+});
+
+step('a stale leader gives up', "A leader's history is at least as recent as those of the quorum that it counts.", {
+  scenarios: ALL_SCENARIOS,
+  allows: staleLeaders,
+  endings: ['all', 'quorum'],
+  invariants: DISCOVERY,
+});
+
+step(
+  'a follower loses power while it synchronizes',
+  "A follower adopts an epoch only with that epoch's initial history on disk.",
+  {
+    scenarios: ALL_SCENARIOS,
+    allows: followerCrashes,
+    endings: ['all', 'quorum'],
+    isProvoked: true,
+    invariants: RECOVERY,
+  },
+);
+
+step(
+  'a follower reconnects in any phase',
+  'A new connection starts from the beginning, and inherits no ACK from an earlier one.',
+  {
+    scenarios: [fresh, five, five, behind, compacted, uncommitted],
+    allows: lostMessages,
+    endings: ['quorum', 'blackout'],
+    invariants: [...RECOVERY, ...DURABILITY],
+    isProvoked: true,
+    generate: RECONNECTS.generate,
+  },
+);
+
+const LOAD_RUNS = 30;
+
+buildStep(
+  {
+    name: 'servers keep up while writes never stop',
+    invariant: 'No step waits for an idle disk or an empty pipeline.',
+  },
+  async (attempt, onProgress) => {
+    for (let seed = 1; seed <= LOAD_RUNS; seed++) {
+      onProgress();
+      await runUnderLoad(new SilentAttempt(), seed, zab, FAILOVER_SCENARIOS).catch(async (error) => {
+        attempt.discardSearch();
+        await runUnderLoad(attempt, seed, zab, FAILOVER_SCENARIOS);
+        throw error;
+      });
+    }
+  },
+);
