@@ -1,6 +1,8 @@
 /** The structure of the book: parts, chapters and labs, and the source file of each page. */
 import { existsSync, readdirSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
+import capstone from '../labs/33-outlook/lab';
+import { EVENING, labStep, type Step, zabStep } from './src/routes/steps';
 
 /** The absolute project root. Page paths are relative to it and use `/`. */
 export const project = join(__dirname, '..');
@@ -139,6 +141,20 @@ export const labs: readonly Lab[] = (pathExists('labs') ? readdirSync(join(proje
   .sort()
   .map((folder) => ({ number: folder.slice(0, 2), folder, page: `labs/${folder}/README.md` }));
 
+export const CAPSTONE: string = '33-outlook';
+
+/** The capstone's steps, from its manifest. Each has a page, whose URL is its path. */
+export const zabSteps: readonly (Step & { readonly page: string })[] = (capstone.steps ?? []).map(
+  ({ title, page, minutes }, index) => ({
+    id: zabStep(index + 1),
+    title: `Step ${index + 1}: ${title}`,
+    page: `labs/${CAPSTONE}/steps/${page}`,
+    href: `/labs/${CAPSTONE}/steps/${basename(page, '.mdx')}`,
+    minutes,
+    prerequisites: index === 0 ? [EVENING, ...capstone.after.map(labStep)] : [zabStep(index)],
+  }),
+);
+
 /** "ZooKeeper in one evening", which opens the book, in the order of reading. */
 export const evening: readonly string[] = [
   ...['01-timeouts', '02-znodes', '03-sessions', '04-watches', '05-log'],
@@ -230,7 +246,7 @@ export function allPages(): string[] {
     bugsPage,
     ...appendices,
     ...manual,
-    ...labs.map(({ page }) => page),
+    ...[...labs, ...zabSteps].map(({ page }) => page),
     ...Object.values(guides),
   ];
 }

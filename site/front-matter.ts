@@ -2,6 +2,7 @@
 import { basename, dirname } from 'node:path';
 import {
   appendices,
+  CAPSTONE,
   type Chapter,
   type ChapterPage,
   chapterOf,
@@ -15,6 +16,7 @@ import {
   projectPath,
   routesPage,
   sitePageUrl,
+  zabSteps,
 } from './book';
 import movedSections from './moved-sections.json';
 import { previewOf } from './src/preview-image';
@@ -32,6 +34,8 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
   if (evening.includes(path)) return { ...eveningFrontMatter(path), ...declared };
   if (path.startsWith('site/')) return { slug: sitePageUrl(path), ...declared };
   if (path === labsPage) return { slug: '/labs', sidebar_label: 'How a lab works', ...declared };
+  const step = zabSteps.find(({ page }) => page === path);
+  if (step) return { slug: step.href, editor: labEditorUrl(CAPSTONE), step: step.id, ...declared };
   if (path.startsWith('labs/')) {
     const folder = basename(dirname(path));
     const lab = { editor: labEditorUrl(folder), step: labStep(folder) };

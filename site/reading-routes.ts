@@ -1,5 +1,5 @@
 /** The orders in which to read the book. A test checks that each step comes after its prerequisites. */
-import { chapters, labs } from './book';
+import { chapters, labs, zabSteps } from './book';
 import { EVENING, labStep, type Route, tourStep } from './src/routes/steps';
 
 const hasLab = (number: string): boolean => labs.some((lab) => lab.number === number);
@@ -21,6 +21,15 @@ export const readingRoutes: readonly Route[] = [
     stages: [{ title: 'The ideas, and a first lab', steps: [EVENING, 'lab 00'] }],
   },
   {
+    id: 'zab',
+    title: 'Build Zab',
+    about: "Replicate a write, let the simulator break it one fault at a time, and lead two of Apache's servers.",
+    stages: [
+      { title: 'The ideas, and a first lab', steps: [EVENING, 'lab 00'] },
+      { title: 'Your own Zab', steps: zabSteps.map(({ id }) => id) },
+    ],
+  },
+  {
     id: 'week',
     title: 'One week',
     about: "The core chapters at about three hours a day. You follow Apache's server and write the core of Zab.",
@@ -37,7 +46,7 @@ export const readingRoutes: readonly Route[] = [
   {
     id: 'depth',
     title: 'In depth',
-    about: 'Every chapter and every lab, ending with Zab from a blank page.',
+    about: 'Every chapter and every lab, ending with a Zab of your own.',
     stages: [
       { title: 'Foundations', steps: withLabs('00 01 02 03 04 05 06') },
       { title: 'Server and client', steps: withLabs('07 08 09 10 11 12 13') },

@@ -12,6 +12,7 @@ import {
   parts,
   routesPage,
   teachersPage,
+  zabSteps,
 } from './book';
 import { EVENING_TITLE } from './src/routes/steps';
 
@@ -51,6 +52,8 @@ const sidebars: SidebarsConfig = {
     { type: 'doc', id: pageId(labsPage), label: 'How a lab works' },
     { type: 'doc', id: pageId(teachersPage) },
     ...labs.map(({ page }) => ({ type: 'doc' as const, id: pageId(page) })),
+    // The capstone is the last lab. As a category, it could not be checked off.
+    ...zabSteps.map(({ page }) => ({ type: 'doc' as const, id: pageId(page), className: 'margin-left--md' })),
     { type: 'doc', id: pageId(bugsPage) },
   ],
   operations: manual.map(pageId),

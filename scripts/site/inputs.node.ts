@@ -8,7 +8,7 @@ import { globSync } from 'tinyglobby';
 const INPUTS = [
   '{bench,chapters,deploy,scripts,simulator,site,solutions,tests,traces}/**',
   'labs/{README.md,runner/**}',
-  'labs/[0-9][0-9]-*/{README.md,contracts.md,lab.ts,grade*,starter/**}',
+  'labs/[0-9][0-9]-*/{README.md,contracts.md,lab.ts,grade*,starter/**,steps/**}',
   '{[A-Z]*.md,LICENSE,NOTICE,biome.json,package.json,package-lock.json,tsconfig.json}',
   '.devcontainer/*',
 ];

@@ -35,6 +35,7 @@ describe('the fingerprint', () => {
     'site/package-lock.json',
     'labs/15-a/grade-load.ts',
     'labs/15-a/starter/round.ts',
+    'labs/15-a/steps/figures/votes.svg',
     'traces/recorded/write.json',
     'SECURITY.md',
   ])('changes with %s', (file) => expect(changesWith(file)).toBe(true));

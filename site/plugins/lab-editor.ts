@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
 import { type LabManifest, labModuleOf } from '../../labs/runner/manifest';
 import { routePath } from '../../scripts/site/address.node';
-import { chapterUrl, labEditorUrl, labs, labUrl, project } from '../book';
+import { CAPSTONE, chapterUrl, labEditorUrl, labs, labUrl, project, zabSteps } from '../book';
 import { readProjectFile } from '../project-file';
 import type { LabProgram, Modules } from '../src/lab/runtime/library';
 import { type ScenarioFlag, scenarioFlagOf } from './remark-simulations';
@@ -17,6 +17,8 @@ export interface LabData extends LabProgram {
   readonly namesVersion: string;
   readonly taskHref: string;
   readonly chapterHref: string;
+  /** The page of each of the manifest's `steps`. */
+  readonly stepHrefs: readonly string[];
   readonly simulations: readonly { readonly scenario: string; readonly flag: ScenarioFlag | null }[];
 }
 
@@ -47,6 +49,7 @@ export async function labData(folder: string): Promise<LabData> {
     namesVersion,
     taskHref: labUrl(folder),
     chapterHref: chapterUrl(folder),
+    stepHrefs: folder === CAPSTONE ? zabSteps.map(({ href }) => href) : [],
     simulations: (manifest.simulations ?? []).map((scenario) => ({ scenario, flag: scenarioFlagOf(scenario) })),
   };
 }

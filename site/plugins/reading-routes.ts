@@ -4,7 +4,7 @@
  */
 import type { Plugin } from '@docusaurus/types';
 import { routePath } from '../../scripts/site/address.node';
-import { type Chapter, chapters, evening, type Lab, labs, labUrl } from '../book';
+import { type Chapter, chapters, evening, type Lab, labs, labUrl, zabSteps } from '../book';
 import { readProjectFile } from '../project-file';
 import { readingRoutes } from '../reading-routes';
 import {
@@ -44,7 +44,7 @@ export async function routesData(): Promise<RoutesData> {
     minutes: minutesOf(...evening),
     prerequisites: [],
   };
-  const steps = [first, ...chapters.flatMap(stepsOfChapter), ...(await Promise.all(labs.map(stepOfLab)))];
+  const steps = [first, ...chapters.flatMap(stepsOfChapter), ...(await Promise.all(labs.map(stepOfLab))), ...zabSteps];
   return { steps, routes: readingRoutes };
 }
 

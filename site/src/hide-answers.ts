@@ -8,7 +8,7 @@ export const HIDE_ANSWERS_KEY = 'zoowalk.hideAnswers';
  * `npm run site 17` opens, which is then shortened, so that a reload does not undo the reader's choice.
  */
 export const hideAnswersScript = `try {
-  if (location.search === '?hide-answers' || /\\/labs\\/\\d\\d-[^/]+(\\/editor)?\\/?$/.test(location.pathname))
+  if (location.search === '?hide-answers' || /\\/labs\\/\\d\\d-[^/]+(\\/editor|\\/steps\\/[^/]+)?\\/?$/.test(location.pathname))
     localStorage.setItem('${HIDE_ANSWERS_KEY}', 'true');
   if (location.search === '?hide-answers') history.replaceState(null, '', location.pathname + location.hash);
   if (localStorage.getItem('${HIDE_ANSWERS_KEY}')) document.documentElement.dataset.hideAnswers = '';

@@ -2,14 +2,14 @@
 import { posix } from 'node:path';
 import { globSync } from 'tinyglobby';
 import { expect, test } from 'vitest';
-import { allPages, chapters, project } from '../book.js';
+import { allPages, chapters, project, zabSteps } from '../book.js';
 import { readProjectFile } from '../project-file.js';
 import { accessibilityProblems, describeSite } from './browser.js';
 
 const PHONE = { width: 375, height: 667 };
 const MIN_LABEL_PX = 11;
 
-const files = globSync('{chapters/*,site}/figures/*', { cwd: project });
+const files = globSync('{chapters/*,labs/*/steps,site}/figures/*', { cwd: project });
 const figuresOf = (page: string): string[] =>
   Array.from(readProjectFile(page).matchAll(/<Figure src="(.+?)"/g), ([, src = '']) => posix.join(page, '..', src));
 
@@ -17,6 +17,11 @@ test('every lesson has a figure, and every figure is on a page', () => {
   expect(chapters.filter(({ lesson }) => figuresOf(lesson.file).length === 0).map(({ folder }) => folder)).toEqual([]);
   const shown = new Set(allPages().flatMap(figuresOf));
   expect(files.filter((file) => !shown.has(file))).toEqual([]);
+});
+
+test.each(zabSteps)("$title has one figure, and the manifest's title", ({ page, title }) => {
+  expect(figuresOf(page)).toHaveLength(1);
+  expect(readProjectFile(page).match(/^# (.+)$/m)?.[1]).toBe(title);
 });
 
 test('a figure has no colors or fonts of its own, which would leak into its page or ignore the theme', () => {

@@ -107,6 +107,7 @@ describeSite('the landing page', (site) => {
   test.each([
     [{ 'zoowalk.route': 'week', 'zoowalk.done': '00,lab 00' }, '/chapters/01-data-model/'],
     [{ 'zoowalk.done': 'evening' }, '/labs/00-introduction/'],
+    [{ 'zoowalk.finished': 'evening,lab 00' }, '/labs/33-outlook/steps/01-replicate-a-write/'],
     [{ 'zoowalk.route': 'gone', 'zoowalk.done': '00,gone' }, '/one-evening/'],
   ])('offers a reader with %j their next step', async (stored, path) => {
     await site.visit('/', { viewport: SMALL_PHONE }, async (page) => {

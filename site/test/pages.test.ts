@@ -37,6 +37,7 @@ const FURTHER_PAGES = [
   '/operations/limits',
   '/chapters/21-distributed-lock',
   '/labs',
+  '/labs/33-outlook/steps/05-rival-leaders',
   '/stories',
   '/client',
   '/shell',

@@ -1,6 +1,7 @@
 /** Tests the routes through the book: their order, their times, and how a reader follows one. */
 import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
+import { labData } from '../plugins/lab-editor.js';
 import { routesData } from '../plugins/reading-routes.js';
 import { readingMinutes } from '../plugins/reading-time.js';
 import { formatMinutes, type Route, type Step, stepIdsOf, totalMinutes } from '../src/routes/steps.js';
@@ -8,7 +9,8 @@ import { describeSite, pageReady } from './browser.js';
 
 const { steps, routes } = await routesData();
 const stepOf = (id: string) => steps.find((step) => step.id === id) as Step;
-const [, week, depth] = routes as [Route, Route, Route];
+const [, zab, week, depth] = routes as [Route, Route, Route, Route];
+const ZAB_IDS = Array.from({ length: 10 }, (_, index) => `zab ${index + 1}`);
 const EVENING_PATHS = ' /znodes /sessions /watches /log /quorums /election /epochs /clients /locks'
   .split(' ')
   .map((end) => `/one-evening${end}`);
@@ -26,7 +28,13 @@ test.each(routes)('each step of the route $id comes after its prerequisites', (r
 });
 
 test('the route in depth has every lesson, tour and lab once', () => {
-  expect(['evening', ...stepIdsOf(depth)].sort()).toEqual(steps.map(({ id }) => id).sort());
+  expect(['evening', ...ZAB_IDS, ...stepIdsOf(depth)].sort()).toEqual(steps.map(({ id }) => id).sort());
+});
+
+test("Build Zab needs only the evening and lab 00, and only the capstone's editor gets its pages", async () => {
+  expect(stepIdsOf(zab)).toEqual(['evening', 'lab 00', ...ZAB_IDS]);
+  expect((await labData('33-outlook')).stepHrefs).toEqual(ZAB_IDS.map((id) => stepOf(id).href));
+  expect((await labData('17-leader')).stepHrefs).toEqual([]);
 });
 
 test.each(week.stages)('$title takes about three hours', (day) => {
@@ -78,6 +86,38 @@ describeSite('following a route', (site) => {
       expect(await page.evaluate(() => localStorage.getItem('zoowalk.finished'))).toBe('evening');
       await goOn(page, '/labs/00-introduction/editor');
       await goOn(page, route === 'week' ? '/chapters/01-data-model' : '/routes');
+    });
+  });
+
+  test('Build Zab leads from the landing page through lab 00 and the ten steps', async () => {
+    await site.visit('/', {}, async (page) => {
+      await page.getByRole('link', { name: 'Build Zab', exact: true }).click();
+      const plan = page.locator('[data-route="zab"]');
+      await plan.getByLabel('Follow this route').check();
+      await plan.getByRole('link', { name: 'Lab 00' }).click();
+      for (const [index, { title, href }] of ZAB_IDS.map(stepOf).entries()) {
+        await goOn(page, href);
+        await page.getByRole('heading', { name: title.replace(/'.*/, ''), level: 1 }).waitFor();
+        const editor = page.getByRole('link', { name: 'Do this lab in your browser' });
+        expect(await editor.getAttribute('href')).toMatch(/\/labs\/33-outlook\/editor\/$/);
+        await page.getByLabel('I have finished this step').check();
+        await status(page)
+          .getByText(`${index + 1} of 12 done`)
+          .waitFor();
+      }
+      expect(await page.evaluate(() => localStorage.getItem('zoowalk.finished'))).toBe(ZAB_IDS.join(','));
+      expect(await page.locator('.menu__link[data-done]').count()).toBe(10);
+      await page.getByText('This route ends here').waitFor();
+    });
+  });
+
+  test("a step's page hides the answers before its scripts have loaded", async () => {
+    await site.visit(stepOf('zab 2').href, {}, async (page) => {
+      await page.evaluate(() => localStorage.clear());
+      await page.route('**/*.js', (route) => route.fulfill({ contentType: 'text/javascript', body: '' }));
+      await page.reload();
+      expect(await page.evaluate(() => localStorage.getItem('zoowalk.hideAnswers'))).toBe('true');
+      await page.unrouteAll();
     });
   });
 

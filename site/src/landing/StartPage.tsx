@@ -38,7 +38,7 @@ export default function StartPage({ data }: { readonly data: LandingData }): Rea
         </section>
 
         <section>
-          <h2>In one evening, in one week, or in depth</h2>
+          <h2>Read it in one evening, build Zab, or go in depth</h2>
           <RouteCards />
         </section>
 

@@ -6,6 +6,9 @@ import styles from './routes.module.css';
 import { EVENING, formatMinutes, ROUTES_URL } from './steps';
 import { useProgress } from './use-progress';
 
+/** By the first word of a step's ID. */
+const STEP_NAMES: Readonly<Record<string, string>> = { [EVENING]: 'the evening', lab: 'this lab', zab: 'this step' };
+
 interface Props {
   readonly stepId: string;
   /** Whether the page is optional reading between that step and the next. */
@@ -26,7 +29,7 @@ export default function NextStep({ stepId, isAfterStep = false, fallback }: Prop
       {!isAfterStep && (
         <label className={styles.choice}>
           <input type="checkbox" checked={isDone(stepId)} onChange={(event) => setDone(stepId, event.target.checked)} />
-          I have finished {stepId === EVENING ? 'the evening' : stepId.startsWith('lab') ? 'this lab' : 'this page'}
+          I have finished {STEP_NAMES[stepId.replace(/ .*/, '')] ?? 'this page'}
         </label>
       )}
       {chosen && <RouteStatus route={chosen} stepId={stepId} />}

@@ -2,6 +2,7 @@ import Link from '@docusaurus/Link';
 import type { ReactNode } from 'react';
 import cards from '../stories/stories.module.css';
 import RouteStatus from './RouteStatus';
+import styles from './routes.module.css';
 import { formatMinutes, ROUTES_URL, totalMinutes } from './steps';
 import { useProgress } from './use-progress';
 
@@ -11,7 +12,7 @@ export default function RouteCards(): ReactNode {
   return (
     <>
       {chosen && <RouteStatus route={chosen} />}
-      <ol className={cards.cards}>
+      <ol className={`${cards.cards} ${styles.cards}`}>
         {routes.map((route) => (
           <li key={route.id}>
             <h3>

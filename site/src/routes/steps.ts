@@ -2,7 +2,7 @@
 
 /** A page to read or a lab to do. */
 export interface Step {
-  /** `evening`, a chapter's number for its lesson, `tour 17` or `lab 17`. Readers' browsers store these. */
+  /** `evening`, a chapter's number for its lesson, `tour 17`, `lab 17` or `zab 2`. Readers' browsers store these. */
   readonly id: string;
   readonly title: string;
   readonly href: string;
@@ -35,6 +35,8 @@ export const tourStep = (chapter: string): string => `tour ${chapter}`;
 
 /** @param lab its number or its folder */
 export const labStep = (lab: string): string => `lab ${lab.slice(0, 2)}`;
+
+export const zabStep = (number: number): string => `zab ${number}`;
 
 export const stepIdsOf = (route: Route): string[] => route.stages.flatMap(({ steps }) => steps);
 
