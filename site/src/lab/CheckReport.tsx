@@ -7,6 +7,7 @@ import {
   suspectedGap,
   type Trace,
 } from '../../../labs/runner/grading/result';
+import { topicName } from '../../../labs/runner/manifest';
 import { elideMiddle, minimalCase, TRACE_LABELS } from '../../../labs/runner/report/outline';
 import type { CheckSelection } from '../../../labs/runner/sandbox/protocol';
 import buttons from '../components/simulation/styles.module.css';
@@ -33,7 +34,8 @@ export default function CheckReport({ check, grading, onShowLine, onRun, onWatch
     const { id: gap, symbol } = failure.unwritten;
     return (
       <p className={styles.report} data-report>
-        Next, write <code>{symbol}</code> in gap {gap}. The goal: {name} ({id}).{' '}
+        Next, write <code>{symbol}</code>
+        {layer !== 'step' && ` in gap ${gap}`}. The goal: {name} ({id}).{' '}
         {failure.place && <LineLink line={failure.place.line} onShowLine={onShowLine} />}
       </p>
     );
@@ -47,9 +49,9 @@ export default function CheckReport({ check, grading, onShowLine, onRun, onWatch
     <div className={styles.report} data-report>
       <h3>
         {id}
-        {suspect && `, ${suspect.isGuess ? 'possibly ' : ''}gap ${suspect.gap}`}: {name}
+        {suspect && `, ${suspect.isGuess ? 'possibly ' : ''}${topicName(suspect.gap)}`}: {name}
       </h3>
-      <p>{invariant}</p>
+      {layer !== 'step' && <p>{invariant}</p>}
       {trace.isPlayable && (
         <p className={styles.actions}>
           <button type="button" className={buttons.play} onClick={() => onWatch(check)}>
@@ -60,7 +62,7 @@ export default function CheckReport({ check, grading, onShowLine, onRun, onWatch
       <Rows
         rows={[
           [TRACE_LABELS[layer], trace.diagram.length === 0 ? trace.sent.join('\n') : null],
-          ...resultRows(failure),
+          ...(layer === 'step' ? stepRows(check) : resultRows(failure)),
           ['Output', printsOf(trace)],
         ]}
       />
@@ -93,6 +95,13 @@ const resultRows = (failure: Failure | null): Row[] =>
         ['Expected', failure.expected],
         ['Got', failure.got],
       ];
+
+/** A step shows the harm before it names the invariant. */
+const stepRows = ({ invariant, failure }: CheckResult): Row[] => [
+  ...resultRows(failure && { ...failure, subject: null }),
+  ['Invariant', invariant],
+  ['Violated', failure?.subject ?? null],
+];
 
 function Rows({ rows }: { readonly rows: readonly Row[] }): ReactNode {
   return (

@@ -1,7 +1,7 @@
 import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import { unwrittenGaps } from '../../../labs/runner/grading/unwritten';
-import type { GapInfo } from '../../../labs/runner/manifest';
+import { type GapInfo, stepNumberOf } from '../../../labs/runner/manifest';
 import buttons from '../components/simulation/styles.module.css';
 import styles from './lab.module.css';
 
@@ -24,16 +24,17 @@ export default function Gaps({ gaps, source, suspect, shownHints, onHint, onShow
       <ul className={styles.gaps}>
         {gaps.map(({ id, title, hints, slowBody }) => {
           const shownCount = Math.min(shownHints[id] ?? 0, hints.length);
+          const step = stepNumberOf(id);
           return (
             <li key={id} className={clsx(id === suspect && styles.suspect)} data-gap={id}>
               <div>
-                {slowBody === undefined ? (
+                {slowBody === undefined && step === null ? (
                   <button type="button" className="link-button" onClick={() => onShowLine(lineOfGap(source, id))}>
                     {id} {title}
                   </button>
                 ) : (
                   <span>
-                    {id} {title}
+                    {step === null ? id : `Step ${step}:`} {title}
                   </span>
                 )}
                 <span className={styles.note}>{unwritten.includes(id) && 'not written yet'}</span>

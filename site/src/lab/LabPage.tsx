@@ -14,7 +14,7 @@ const Workbench = lazy(() => import('./Workbench'));
 
 /** The page on which a reader does a lab without installing anything. */
 export default function LabPage({ data }: { readonly data: LabData }): ReactNode {
-  const { manifest, folder, taskHref, chapterHref } = data;
+  const { manifest, folder } = data;
   const title = `Lab ${folder.slice(0, 2)}: ${manifest.title}`;
   return (
     <Layout title={`${title} (editor)`} description={manifest.goal}>
@@ -25,18 +25,7 @@ export default function LabPage({ data }: { readonly data: LabData }): ReactNode
       <HideAnswersFromNowOn key={folder} />
       <main className={styles.page}>
         <h1>{title}</h1>
-        <p>
-          Read <Link to={taskHref}>the task</Link> first, and consult <Link to={chapterHref}>the chapter</Link> as
-          needed.{' '}
-          {hasSlowStarter(manifest) ? (
-            'The file is correct, but slow. Run the checks, find the bottleneck in the timeline, and remove it.'
-          ) : (
-            <>
-              Then replace each <code>throw</code> that says "not written yet" with your code. The comment above it is
-              its contract.
-            </>
-          )}
-        </p>
+        <Instructions data={data} />
         <BrowserOnly fallback={<p className={styles.placeholder}>The editor requires JavaScript.</p>}>
           {() => (
             <Suspense fallback={<p className={styles.placeholder}>The editor is loading …</p>}>
@@ -47,5 +36,29 @@ export default function LabPage({ data }: { readonly data: LabData }): ReactNode
         <NextStep stepId={labStep(folder)} />
       </main>
     </Layout>
+  );
+}
+
+function Instructions({ data: { manifest, taskHref, chapterHref, stepHrefs } }: { readonly data: LabData }): ReactNode {
+  if (manifest.steps) {
+    return (
+      <p>
+        Begin with <Link to={stepHrefs[0]}>the page of step 1</Link>. After each run of the checks, the results lead to
+        the page of the step that you are on.
+      </p>
+    );
+  }
+  return (
+    <p>
+      Read <Link to={taskHref}>the task</Link> first, and consult <Link to={chapterHref}>the chapter</Link> as needed.{' '}
+      {hasSlowStarter(manifest) ? (
+        'The file is correct, but slow. Run the checks, find the bottleneck in the timeline, and remove it.'
+      ) : (
+        <>
+          Then replace each <code>throw</code> that says "not written yet" with your code. The comment above it is its
+          contract.
+        </>
+      )}
+    </p>
   );
 }

@@ -3,6 +3,7 @@ import clsx from 'clsx';
 import type { ReactNode } from 'react';
 import { capOf, describeViolations } from '../../../labs/runner/grading/cap';
 import { type CheckResult, firstFailure, LAYERS, publicSeedOf } from '../../../labs/runner/grading/result';
+import { stepNumberOf, topicName } from '../../../labs/runner/manifest';
 import { formatLayerScore, LAYER_LABELS } from '../../../labs/runner/report/outline';
 import { AFTER_FIRST_LAB } from '../../../labs/runner/report/suggestions';
 import type { CheckSelection } from '../../../labs/runner/sandbox/protocol';
@@ -11,6 +12,7 @@ import buttons from '../components/simulation/styles.module.css';
 import CheckReport, { LineLink } from './CheckReport';
 import styles from './lab.module.css';
 import { learnerPathOf } from './runtime/library';
+import StepLadder from './StepLadder';
 import TimelineChart from './TimelineChart';
 import TypeReport from './types/TypeReport';
 import { type Grading, isInProgress, type TypeCheck } from './use-grading';
@@ -52,6 +54,7 @@ export default function Results({ lab, grading, isStale, onShowLine, onRun, onWa
   const watch = (check: CheckResult): void =>
     onWatch({ id: check.id, seed: publicSeedOf(check), source: grading.source });
   const reported = firstFailure(grading) ?? checks.find(({ trace }) => trace);
+  const step = currentStep(lab, grading);
   return (
     <div data-results={isInProgress(grading) ? 'running' : state}>
       <h2>Results</h2>
@@ -68,7 +71,8 @@ export default function Results({ lab, grading, isStale, onShowLine, onRun, onWa
       {isStale && <p className={styles.note}>The file has changed since this run.</p>}
       {isPass && <NextSteps lab={lab} points={sumPoints(checks)} />}
       {isPass && lab.folder.startsWith('00') && SUGGESTIONS}
-      <Violations lab={lab} grading={grading} />
+      {step !== null && <StepLadder lab={lab} current={step} />}
+      {reported?.layer !== 'step' && <Violations lab={lab} grading={grading} />}
       {types.state === 'failed' && (
         <TypeReport violation={types.violation} learnerPath={learnerPathOf(lab)} onShowLine={onShowLine} />
       )}
@@ -100,6 +104,13 @@ export default function Results({ lab, grading, isStale, onShowLine, onRun, onWa
         ))}
     </div>
   );
+}
+
+/** The capstone's step whose check has failed first. */
+function currentStep({ manifest: { steps } }: LabData, grading: Grading): number | null {
+  const failed = firstFailure(grading);
+  if (steps === undefined || failed === null || grading.isPartial) return null;
+  return stepNumberOf(failed.gap) ?? steps.length;
 }
 
 function describeProgress(grading: Grading): string {
@@ -172,7 +183,7 @@ function Layer({ label, checks, onWatch }: LayerProps): ReactNode {
             <Mark state={check.state} />
             <div>
               <span className={styles.note}>
-                {check.id}, gap {check.gap}:
+                {check.id}, {topicName(check.gap)}:
               </span>{' '}
               {check.name} {check.measured && <span className={styles.note}>({check.measured})</span>}
               {check.state === 'failed' && check.failure?.isPlayable && (

@@ -1,6 +1,7 @@
 import clsx from 'clsx';
 import { type ReactNode, useRef, useState } from 'react';
 import { suspectedGap } from '../../../labs/runner/grading/result';
+import { hintTopicsOf } from '../../../labs/runner/manifest';
 import type { LabData } from '../../plugins/lab-editor';
 import buttons from '../components/simulation/styles.module.css';
 import Editor, { type EditorHandle } from './Editor';
@@ -76,7 +77,7 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
             />
           )}
           <Gaps
-            gaps={lab.manifest.gaps}
+            gaps={hintTopicsOf(lab.manifest)}
             source={source}
             suspect={grading?.state === 'finished' ? (suspectedGap(grading)?.gap ?? null) : null}
             shownHints={work.hints}
