@@ -1,6 +1,6 @@
 /**
  * The capstone: Zab's discovery, synchronization and broadcast, for the leader and the follower, in one file.
- * `capstone/zab-api.ts` defines the messages, the storage and the host. The lab's README lists the invariants.
+ * `capstone/zab-api.ts` defines the messages, the storage and the host.
  *
  * @apache server.quorum.Leader, server.quorum.LearnerHandler, server.quorum.Follower
  */

@@ -30,7 +30,8 @@ export class Clients {
           ? shown[index] !== zxid
           : role?.kind === 'leader' && epochOf(zxid) <= currentEpoch && history[index] !== zxid;
       const lost = this.seen.find(isLost);
-      if (lost !== undefined) this.fail(lost, `server ${id} serves ${formatHistory(shown)}`);
+      const leads = role?.kind === 'leader' ? ` leads epoch ${currentEpoch}, and` : '';
+      if (lost !== undefined) this.fail(lost, `server ${id}${leads} serves ${formatHistory(shown)}`);
       if (isPrefix(shown, this.seen)) continue;
       this.seen = shown;
       this.ensemble.record(() => `a client of server ${id} sees ${formatZxid(lastOf(shown))}`);

@@ -1,4 +1,4 @@
-/** The checks of steps 1 to 9. Each step keeps the faults of the one before it, and adds one kind. */
+/** The checks of steps 1 to 9. Each step adds one kind of fault to those of the step before it. */
 import * as zab from '#33-outlook/zab.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { SilentAttempt } from '../runner/checks/attempt.js';

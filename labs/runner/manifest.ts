@@ -19,7 +19,7 @@ export interface LabManifest {
   readonly points: number;
   /** Whether the file belongs to the client, so that no server runs it. */
   readonly isClientSide?: boolean;
-  /** Only for the capstone, whose starter is a blank page. Its gaps are the stages of one program. */
+  /** Only for the capstone. Its gaps are the phases of one program, and only group the graded checks. */
   readonly steps?: readonly BuildStep[];
   /** The scenarios of the site's player that run the file. The lab's editor offers them. */
   readonly simulations?: readonly string[];

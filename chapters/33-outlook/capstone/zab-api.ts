@@ -2,7 +2,7 @@
  * The interface between the capstone's Zab (`zab.ts`) and the server that hosts it.
  *
  * Zab is two state machines, a leader and a follower. The host calls a handler for each event, one at a time and never
- * from inside one of its own methods. Handlers are synchronous, and act only through the host, as the `create` functions may. The host provides the
+ * from inside one of its own methods. Handlers are synchronous. They and the `create` functions act only through the host. It provides the
  * election, connections, heartbeats, timeouts, sessions and the data tree. It creates a new state machine for each term as
  * leader and for each connection as follower, so only `Storage` outlives a role.
  *

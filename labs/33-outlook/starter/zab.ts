@@ -1,6 +1,6 @@
 /**
  * The capstone: Zab's discovery, synchronization and broadcast, for the leader and the follower, in one file.
- * `capstone/zab-api.ts` defines the messages, the storage and the host. The lab's README lists the invariants.
+ * `capstone/zab-api.ts` defines the messages, the storage and the host.
  *
  * @apache server.quorum.Leader, server.quorum.LearnerHandler, server.quorum.Follower
  */
@@ -20,8 +20,7 @@ import {
 } from '#33-outlook/capstone/zab-api.js';
 
 /**
- * Called when the election has chosen this server. The election can be wrong: another server may lead at the same time,
- * or have a more recent history.
+ * Called when the election has chosen this server. Begin with `steps/01-replicate-a-write.mdx`, in which nothing fails.
  *
  * @lab 33.1
  */
