@@ -12,7 +12,7 @@ import { requireProgress } from './grade-progress.js';
 import { SCENARIOS } from './grade-scenarios.js';
 import { mixWithReference, randomQuorum } from './grade-schedules.js';
 import { explainStall } from './grade-stall.js';
-import { connectionOf, type Server, type Term } from './grade-state.js';
+import { connectionOf, type Scenario, type Server, type Term } from './grade-state.js';
 
 export const LOAD_SITUATIONS = {
   behind: 'every disk of a minimal quorum is behind',
@@ -33,7 +33,7 @@ export async function runUnderLoad(
   attempt: Attempt,
   seed: number,
   zab: Zab,
-  scenarios = LOAD_SCENARIOS,
+  scenarios: readonly Scenario[] = LOAD_SCENARIOS,
 ): Promise<void> {
   const random = new SeededRandom(seed);
   const scenario = oneOf(random, scenarios);

@@ -11,7 +11,7 @@ import type { GradeResult } from './grading/result.js';
 import { readReleasedAnswers } from './migration/released-answers.node.js';
 import { fileNamesOf } from './migration/releases.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace } from './project.node.js';
-import { readWrongAnswers } from './verify/known-answers.node.js';
+import { readStepAnswers, readWrongAnswers } from './verify/known-answers.node.js';
 import { isCurrentFilePassing } from './workspace/progress.node.js';
 
 // Some tests grade a whole class, and a busy machine may take minutes to use up a CPU limit.
@@ -511,6 +511,29 @@ describe('a file that was written for a released starter', () => {
     expect(readdirSync(folder, { recursive: true })).toEqual(before);
     expect(paths.map((path) => readFileSync(join(folder, path), 'utf8'))).toEqual([released, released]);
   });
+});
+
+test("the capstone's first step ends on three real servers, and the second shows the harm before the invariant", async () => {
+  const capstone = findLab(await loadLabs(), 'capstone');
+  const answers = readStepAnswers(workspace, capstone);
+  onTestFinished(() => rmSync(workspace.learnerFile(capstone)));
+  expect((await run(['capstone'])).out).toMatch(/Read +labs\/33-outlook\/steps\/01-/);
+
+  writeFileSync(workspace.learnerFile(capstone), answers[0]?.text ?? '');
+  const { code, out } = await run(['capstone']);
+  expect(code).toBe(1);
+  expect(unwrapped(out)).toMatch(/Step 2: Power loss.*the mistake.*1:1 is lost.*Invariant.*durable-ack/);
+  expect(out).not.toContain('Unsafe');
+  expect(out.match(/on server \d: replicated/g)).toHaveLength(3);
+  expect((await run(['capstone', 'hint'])).out).toContain('Step 2  Power loss');
+  expect((await run([])).out).toContain('step 2 of 10');
+  expect((await run(['capstone'])).out).not.toContain('real servers');
+
+  // This result is larger than a pipe's buffer.
+  writeFileSync(workspace.learnerFile(capstone), answers[7]?.text ?? '');
+  const json = (await run(['capstone', '--check', 't9', '--json'])).out;
+  expect(json.length).toBeGreaterThan(200_000);
+  expect(JSON.parse(json)).toMatchObject({ layers: { step: 'failed' } });
 });
 
 function shell(script: string, autograder: string): Promise<void> {

@@ -4,7 +4,7 @@ import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { readReleasedAnswers } from '../../labs/runner/migration/released-answers.node.js';
 import { findLab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
-import { readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
+import { readStepAnswers, readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
 import { accessibilityProblems, describeSite, NARROW, pageReady } from './browser.js';
 
 const EDITOR = '/labs/15-fast-leader-election/editor/';
@@ -165,6 +165,24 @@ describeSite('a lab in the browser', (site) => {
       expect(await suggestions.allTextContents()).toEqual(['A fast write path', 'Build Zab', 'The data tree']);
       await suggestions.nth(1).click();
       await page.waitForURL('**/labs/33-outlook/');
+    });
+  });
+
+  test("the capstone's first answer replicates in a simulation, and the next step shows how it loses a write", async () => {
+    const [naive] = readStepAnswers(projectWorkspace, findLab(labs, 'capstone'));
+    await site.visit('/labs/33-outlook/editor/', {}, async (page) => {
+      await enterCode(page, naive?.text ?? '');
+      await runChecks(page);
+      expect(await page.locator('[data-row="Got"]').textContent()).toContain('1:1 is lost');
+      expect(await page.locator('[data-violations]').count()).toBe(0);
+      await button(page.locator('[data-gap="step-2"]'), 'Hint 1 of 2').click();
+      await button(page, 'Watch this run').click();
+      await page.locator('[data-player]').waitFor();
+      await button(page, /^Simulate/).click();
+      const transcript = page.locator('[data-scenario="capstone-ensemble"] [data-transcript]');
+      await expect.poll(() => transcript.textContent()).toContain('serving');
+      await page.locator('[data-step="2"]').getByRole('link', { name: 'Power loss' }).click();
+      await page.waitForURL('**/steps/02-power-loss/');
     });
   });
 

@@ -24,6 +24,7 @@ const resultOf = (points: number, ...checks: CheckResult[]): GradeResult => ({
   state: 'failed',
   layers: {
     types: 'passed',
+    step: 'none',
     unit: 'passed',
     simulation: 'failed',
     comparison: 'none',

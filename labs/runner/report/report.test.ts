@@ -51,6 +51,7 @@ function result(change: Partial<GradeResult>): GradeResult {
     state: 'failed',
     layers: {
       types: 'passed',
+      step: 'none',
       unit: 'failed',
       simulation: 'not run',
       comparison: 'not run',
@@ -295,6 +296,7 @@ test('a layer that the lab does not have is omitted', () => {
 test('a pass names the file that was graded', () => {
   const layers = {
     types: 'passed',
+    step: 'none',
     unit: 'passed',
     simulation: 'passed',
     comparison: 'not run',

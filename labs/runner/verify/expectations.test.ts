@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CheckResult, Failure, GradeResult } from '../grading/result.js';
+import { NO_HARM_YET } from '../report/outline.js';
 import { checkExpectation } from './expectations.js';
 
 const failure = (summary: string): Failure => ({
@@ -33,6 +34,7 @@ const result = (state: GradeResult['state'], checks: readonly CheckResult[], poi
   state,
   layers: {
     types: 'passed',
+    step: 'none',
     unit: 'passed',
     simulation: 'passed',
     comparison: 'not run',
@@ -158,4 +160,18 @@ test('a wrong answer must be caught with the public seeds', () => {
   expect(checkExpectation({ kind: 'caught', by: 's1', message: 'lost', gap: '11.1', violates: null }, failed)).toBe(
     "s1 catches it only with a teacher's seeds. Make the public runs reach the bug",
   );
+});
+
+test("a step's answer must pass its own step, and do harm in the next", () => {
+  const step = (id: string, subject?: string): CheckResult => ({
+    ...check(id, 'step', subject === undefined ? 'passed' : 'failed'),
+    layer: 'step',
+    failure: subject === undefined ? null : { ...failure('lost'), subject },
+  });
+  const verify = (...checks: CheckResult[]) => checkExpectation({ kind: 'step', number: 1 }, result('failed', checks));
+  expect(verify(step('t1'), step('t2', 'durable-ack'))).toBeNull();
+  expect(verify(step('t1'), step('t2'))).toBe('it passes the next step too');
+  expect(verify(step('t1', 'progress'), step('t2'))).toMatch(/^check t1 fails first/);
+  expect(verify(step('t1'), step('t2'), step('t3', 'progress'))).toMatch(/^check t3 fails first/);
+  expect(verify(step('t1'), step('t2', NO_HARM_YET))).toMatch(/finds no run/);
 });
