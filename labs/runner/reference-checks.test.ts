@@ -17,7 +17,7 @@ for (const lab of await loadLabs()) {
   const referenceFile = projectWorkspace.referenceFile(lab);
   await import(pathToFileURL(gradeFile).href);
   // Emptying the list makes the next lab's IDs start at u1, as they do in its report.
-  const unitChecks = checks.splice(0).filter(({ text }) => text.layer === 'unit');
+  const unitChecks = checks.splice(0).filter(({ kind }) => kind === 'unit');
 
   describe(lab.folder, () => {
     test('has unit checks', () => {

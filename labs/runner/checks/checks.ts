@@ -13,7 +13,8 @@
  *     });
  *
  * Unit checks follow the order of the gaps, and none depends on a later gap. The other layers follow in the order of
- * this file's functions. They run only if all unit checks pass, except when a class is graded.
+ * this file's functions. They run only if all unit checks pass, except when a class is graded. A check of any kind
+ * with the option `cornerCase` runs last, once the others have passed.
  */
 
 import { toFailure } from '../grading/failure.js';
@@ -21,6 +22,7 @@ import {
   type CheckInfo,
   type CheckResult,
   type Cost,
+  isCornerCase,
   isGapCorrect,
   type Timeline,
   type Trace,
@@ -56,12 +58,18 @@ export type Measured = number | { readonly used: number; readonly timeline: Time
 
 /** A check registered by a grade file. */
 export interface Check {
+  /** Its layer, unless it is a corner case. */
+  readonly kind: Kind;
   readonly text: Omit<CheckResult, 'state' | 'failure'>;
   /** Runs attempts until one fails. */
   run(): Promise<CheckOutcome>;
 }
 
 export const checks: Check[] = [];
+
+/** The hint for a corner case that many labs have. */
+export const USE_BIGINTS =
+  'A number is exact only up to 2^53. Compare and store 64-bit values as bigints, without `Number`.';
 
 /** Registers a check of the learner's code in isolation. */
 export function unit(options: CheckOptions, run: (attempt: Attempt) => void | Promise<void>): void {
@@ -172,7 +180,7 @@ export function buildStep(
 
 const isStep = ({ text }: Check): boolean => text.layer === 'step';
 
-type Layer = keyof typeof ID_PREFIXES;
+type Kind = keyof typeof ID_PREFIXES;
 const ID_PREFIXES = { step: 't', unit: 'u', simulation: 's', comparison: 'c', search: 'e', budget: 'm' } as const;
 
 /** The outcome of a check's last attempt. */
@@ -222,29 +230,31 @@ function seedsOf({ seeds }: SimulatedOptions, id: string): readonly number[] {
 const secrecyOf = (failedSeed: number | null): Pick<CheckResult, 'isSecretSeed'> =>
   host().selection.teacherSeeds && failedSeed !== null && isDerivedSeed(failedSeed) ? { isSecretSeed: true } : {};
 
-function register(layer: Layer, options: CheckOptions, run: (id: string) => Promise<CheckOutcome>): void {
-  const number = checks.filter(({ text }) => text.layer === layer).length + 1;
-  const id = `${ID_PREFIXES[layer]}${number}`;
-  const { gap, name, invariant, points = 1, situations } = options;
+function register(kind: Kind, options: CheckOptions, run: (id: string) => Promise<CheckOutcome>): void {
+  const number = checks.filter((check) => check.kind === kind).length + 1;
+  const id = `${ID_PREFIXES[kind]}${number}`;
+  const { gap, name, invariant, points = 1, situations, cornerCase } = options;
   const runAndCount = async (): Promise<CheckOutcome> => {
     const { result, reached } = await countSituations(situations ?? [], () => run(id));
     return situations === undefined ? result : { ...result, details: { ...result.details, reached } };
   };
-  checks.push({ text: { id, layer, gap, name, invariant, points }, run: runAndCount });
+  const text = { id, layer: kind, gap, name, invariant, points };
+  checks.push({ kind, text: cornerCase ? { ...text, layer: 'corner', cornerCase } : text, run: runAndCount });
 }
 
-/** The checks without the slow ones that the request leaves out. */
+/** The checks in the order in which they run, without the slow ones that the request leaves out. */
 export function selectedChecks(): Check[] {
   const { slowChecks } = host().selection;
   if (slowChecks === null) return orderedChecks();
   const names = ['unit', ...slowChecks];
-  return orderedChecks().filter(({ text }) => names.includes(text.layer) || names.includes(text.id));
+  return orderedChecks().filter(({ kind, text }) => names.includes(kind) || names.includes(text.id));
 }
 
 /** A learner needs the failing step first, and a teacher the first check that costs points. */
 function orderedChecks(): Check[] {
-  const [steps, graded] = [checks.filter(isStep), checks.filter((check) => !isStep(check))];
-  return host().selection.keepGoing ? [...graded, ...steps] : [...steps, ...graded];
+  const stepRank = host().selection.keepGoing ? 2 : -1;
+  const rankOf = (check: Check): number => (isStep(check) ? stepRank : Number(isCornerCase(check.text)));
+  return checks.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
 /** Runs the requested checks and emits their results as events. */
@@ -263,10 +273,10 @@ export async function runChecks(): Promise<void> {
 function shouldRun({ text: { id, layer, gap } }: Check, results: readonly CheckResult[]): boolean {
   const { only, keepGoing } = host().selection;
   if (only) return only.includes(id);
-  if (keepGoing) return layer !== 'budget' || isGapCorrect(gap, results);
   const failed = results.filter((each) => each.state !== 'passed' && (each.layer === 'step') === (layer === 'step'));
   if (layer === 'step') return failed.length === 0;
-  if (layer === 'budget') return failed.every((result) => result.layer === 'budget');
+  if (keepGoing) return layer !== 'budget' || isGapCorrect(gap, results);
+  if (layer === 'budget' || layer === 'corner') return failed.every((result) => result.layer === layer);
   return layer === 'unit' || !failed.some((result) => result.layer === 'unit');
 }
 

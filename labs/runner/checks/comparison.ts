@@ -51,6 +51,12 @@ export const simplifyToward =
       .filter(([key, value]) => !isDeepStrictEqual(step[key as keyof Step], value))
       .map(([key, value]) => ({ ...step, [key]: value }));
 
+/** The same differential test with each step adjusted, so that it leaves out the corner cases. */
+export const withSteps = <Module, State, Step, Config>(
+  spec: ComparisonSpec<Module, State, Step, Config>,
+  adjust: (step: Step) => Step,
+): ComparisonSpec<Module, State, Step, Config> => ({ ...spec, generate: (...args) => adjust(spec.generate(...args)) });
+
 const DEFAULT_SEQUENCES = 500;
 const DEFAULT_MAX_STEPS = 24;
 

@@ -30,6 +30,7 @@ const resultOf = (points: number, ...checks: CheckResult[]): GradeResult => ({
     comparison: 'none',
     search: 'none',
     budget: 'none',
+    corner: 'none',
     benchmark: 'none',
   },
   checks,

@@ -1,7 +1,7 @@
 /**
  * Grades a learner's file in stages, each of which runs only if those before it have passed:
  *
- *     unit checks → simulated server, differential test and exhaustive search → budgets → benchmark
+ *     unit checks → simulated server, differential test and exhaustive search → budgets → benchmark, corner cases
  *     types
  *
  * The type check is the slowest to report a first error, so it runs in parallel with the others. When a class is
@@ -15,7 +15,14 @@ import type { CheckRun } from '../sandbox/run-collector.js';
 import { isStarter } from '../workspace/learner-file.node.js';
 import { runBenchmark } from './bench-layer.node.js';
 import { withSafetyCap } from './cap.js';
-import { type BlockingError, type CheckResult, type GradeResult, isGapCorrect, type Layer } from './result.js';
+import {
+  type BlockingError,
+  type CheckResult,
+  type GradeResult,
+  isCornerCase,
+  isGapCorrect,
+  type Layer,
+} from './result.js';
 
 export interface GradeOptions {
   /** Other labs for which the learner's file is used too. */
@@ -102,7 +109,7 @@ class Grader {
         signal?.throwIfAborted();
         if (this.typeCheckError === null) this.processRun(run);
       }
-      const hasFailed = this.obstacle === null && this.checks.some(({ failure }) => failure !== null);
+      const hasFailed = this.obstacle === null && this.mainChecks.some(({ failure }) => failure !== null);
       if (hasFailed && !this.isTypeCheckDone) this.emitEarlyResult();
       await Promise.race([types, rejectOnAbort(signal)]);
     } finally {
@@ -181,6 +188,7 @@ class Grader {
         search: this.hasLayer('search') ? this.stateOf('search') : 'none',
         budget: this.hasLayer('budget') ? this.stateOf('budget') : 'none',
         benchmark: this.hasBenchmark ? this.stateOf('benchmark') : 'none',
+        corner: this.hasLayer('corner') ? this.stateOf('corner') : 'none',
       },
       checks,
       obstacle,
@@ -247,19 +255,23 @@ class Grader {
     this.runError = { layer: 'types', why: 'refused', title, details, summary: title };
   }
 
-  private get isPassingSoFar(): boolean {
-    return this.obstacle === null && this.checks.length > 0 && this.checks.every(({ state }) => state === 'passed');
+  private get mainChecks(): CheckResult[] {
+    return this.checks.filter((check) => !isCornerCase(check));
+  }
+
+  private passes(checks: readonly CheckResult[]): boolean {
+    return this.obstacle === null && checks.length > 0 && checks.every(({ state }) => state === 'passed');
   }
 
   private get canBenchmark(): boolean {
-    return this.isPassingSoFar || (this.options.keepGoing === true && this.obstacle === null);
+    return this.passes(this.mainChecks) || (this.options.keepGoing === true && this.obstacle === null);
   }
 
   private get state(): GradeResult['state'] {
     const { workspace, lab, checks, obstacle, options } = this;
     if (obstacle?.why === 'refused') return 'refused';
     if (options.only) return 'partial run';
-    if (this.isPassingSoFar) return 'passed';
+    if (this.passes(checks)) return 'passed';
     const failsAsStarter = checks.every(({ state, cost }) => state !== 'failed' || cost !== undefined);
     return isStarter(workspace, lab) && obstacle === null && failsAsStarter ? 'expected start' : 'failed';
   }
@@ -275,7 +287,7 @@ class Grader {
 
 /** The checks that a killed process did not reach. Budgets come last, because they depend on the other results. */
 function checksToResume(checks: readonly CheckResult[]): CheckResult[] {
-  const notRun = checks.filter(({ state }) => state === 'not run');
+  const notRun = checks.filter(({ state, layer }) => state === 'not run' && layer !== 'step');
   const others = notRun.filter(({ layer }) => layer !== 'budget');
   return others.length > 0 ? others : notRun.filter(({ gap }) => isGapCorrect(gap, checks));
 }

@@ -3,7 +3,16 @@ import type { DiagramEntry } from '#simulator/diagram/sequence-diagram.js';
 import type { SafetyInvariant } from './safety.js';
 import type { UnwrittenGap } from './unwritten.js';
 
-export type Layer = 'step' | 'types' | 'unit' | 'simulation' | 'comparison' | 'search' | 'budget' | 'benchmark';
+export type Layer =
+  | 'step'
+  | 'types'
+  | 'unit'
+  | 'simulation'
+  | 'comparison'
+  | 'search'
+  | 'budget'
+  | 'benchmark'
+  | 'corner';
 
 /** In report order. */
 export const LAYERS: readonly Layer[] = [
@@ -15,6 +24,7 @@ export const LAYERS: readonly Layer[] = [
   'search',
   'budget',
   'benchmark',
+  'corner',
 ];
 
 export interface CheckInfo {
@@ -25,10 +35,12 @@ export interface CheckInfo {
   /** The general rule of which this check tests one example. */
   readonly invariant: string;
   readonly points: number;
+  /** Moves the check into the layer `corner`, which blocks no other. The text is the hint that its failure shows. */
+  readonly cornerCase?: string;
 }
 
 export interface CheckResult extends CheckInfo {
-  /** `u3`, `s1`, `c1`, `e1`, `m1`, `b2`: the layer, and the check's one-based position in it. */
+  /** `u3`, `s1`, `c1`, `e1`, `m1`, `b2`: the kind of check, and its one-based position among those of that kind. */
   readonly id: string;
   readonly layer: Layer;
   readonly state: 'passed' | 'failed' | 'unwritten' | 'not run';
@@ -151,9 +163,13 @@ export interface BlockingError {
   readonly summary: string;
 }
 
-/** The first check that did not pass, of those that ran. */
-export const firstFailure = (result: Pick<GradeResult, 'checks'>): CheckResult | null =>
-  result.checks.find(({ failure }) => failure !== null) ?? null;
+export const isCornerCase = ({ layer }: Pick<CheckResult, 'layer'>): boolean => layer === 'corner';
+
+/** The first check that did not pass, of those that ran. A corner case comes after all others. */
+export function firstFailure({ checks }: Pick<GradeResult, 'checks'>): CheckResult | null {
+  const failed = checks.filter(({ failure }) => failure !== null);
+  return failed.find((check) => !isCornerCase(check)) ?? failed[0] ?? null;
+}
 
 export const hasFailure = (result: GradeResult): boolean => result.obstacle !== null || firstFailure(result) !== null;
 
@@ -186,7 +202,7 @@ export const failedCheckOf = (layer: Layer, { checks }: Pick<GradeResult, 'check
  * @param checks the results so far
  */
 export function isGapCorrect(gap: string, checks: readonly CheckResult[]): boolean {
-  const ofGap = checks.filter((check) => check.gap === gap && check.layer !== 'budget');
+  const ofGap = checks.filter((check) => check.gap === gap && check.layer !== 'budget' && !isCornerCase(check));
   return ofGap.length > 0 && ofGap.every(({ state }) => state === 'passed');
 }
 

@@ -10,6 +10,7 @@ export const LAYER_LABELS: Record<Layer, string> = {
   search: 'exhaustive search',
   budget: 'budget',
   benchmark: 'benchmark',
+  corner: 'corner cases',
 };
 
 /** The heading of a failed check's recorded steps. */
@@ -22,6 +23,7 @@ export const TRACE_LABELS = {
   search: 'Shortest run',
   budget: 'Steps',
   benchmark: 'Measured',
+  corner: 'Calls',
 } as const;
 
 /** What a step's report adds to a violation whose run loses no write. */

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import type { CheckResult, Failure, GradeResult } from '../grading/result.js';
+import { type CheckResult, type Failure, firstFailure, type GradeResult } from '../grading/result.js';
 import { formatReport, formatReportHead, formatTypesReport, type ReportContext } from './report.js';
 import { Theme } from './theme.js';
 
@@ -58,6 +58,7 @@ function result(change: Partial<GradeResult>): GradeResult {
       search: 'none',
       budget: 'none',
       benchmark: 'not run',
+      corner: 'none',
     },
     checks: [],
     obstacle: null,
@@ -129,6 +130,7 @@ test('after a pass, serve is suggested only for server-side labs', () => {
     search: 'none',
     budget: 'none',
     benchmark: 'none',
+    corner: 'none',
   } as const;
   const passed = result({ state: 'passed', checks: [check('u1'), check('s1')], layers });
   expect(formatReport(passed, CONTEXT, plain)).toContain('npm run lab 11 serve ');
@@ -158,6 +160,7 @@ describe('an incremental report', () => {
     search: 'none',
     budget: 'none',
     benchmark: 'not run',
+    corner: 'none',
   } as const;
 
   test('starts with a prefix of the full report, with or without the type check', () => {
@@ -281,6 +284,7 @@ test('a blocking error is shown instead of the checks', () => {
     search: 'none',
     budget: 'none',
     benchmark: 'not run',
+    corner: 'none',
   } as const;
   const text = formatReport(result({ points: 0, obstacle, layers }), CONTEXT, plain);
   expect(text).toContain('✗ types');
@@ -303,6 +307,7 @@ test('a pass names the file that was graded', () => {
     search: 'none',
     budget: 'none',
     benchmark: 'passed',
+    corner: 'none',
   } as const;
   const text = formatReport(
     result({ points: 4, state: 'passed', layers, checks: [check('u1'), check('b1', { measured: 'as fast' })] }),
@@ -345,4 +350,11 @@ describe('in every terminal', () => {
       expect(line.length, line).toBeLessThanOrEqual(width);
     }
   });
+});
+
+test('a failed corner case is reported only if no other check has failed', () => {
+  const { failure } = firstFailure(FAILED) as CheckResult;
+  const corner = check('u1', { layer: 'corner', state: 'failed', failure });
+  expect(firstFailure({ checks: [corner, check('s1', { state: 'failed', failure })] })?.id).toBe('s1');
+  expect(firstFailure({ checks: [corner, check('s1')] })?.id).toBe('u1');
 });

@@ -342,7 +342,7 @@ export function formatNextSteps(
     ...formatLabeled('Reproduce', [formatReplayCommand(context.number, check)], theme),
     ...(failure.isPlayable ? formatLabeled('Watch it', [`${command} view`], theme) : []),
     ...(check.layer === 'benchmark' ? [] : formatLabeled('Debug it', [`${command} debug${stepFlag}`], theme)),
-    ...formatHints(context, theme),
+    ...(check.cornerCase ? formatLabeled('Hint', [check.cornerCase], theme) : formatHints(context, theme)),
   ];
 }
 

@@ -40,6 +40,7 @@ const result = (state: GradeResult['state'], checks: readonly CheckResult[], poi
     comparison: 'not run',
     search: 'none',
     budget: 'none',
+    corner: 'none',
     benchmark: 'passed',
   },
   checks,

@@ -64,6 +64,7 @@ export default function CheckReport({ check, grading, onShowLine, onRun, onWatch
           [TRACE_LABELS[layer], trace.diagram.length === 0 ? trace.sent.join('\n') : null],
           ...(layer === 'step' ? stepRows(check) : resultRows(failure)),
           ['Output', printsOf(trace)],
+          ['Hint', (failure && check.cornerCase) ?? null],
         ]}
       />
       {check.timeline && <TimelineChart timeline={check.timeline} />}
