@@ -10,9 +10,9 @@ import { errorCodeName, KeeperException } from '#06-network-protocol/error-codes
 import { hex, NO_SESSION, sessionId } from '#06-network-protocol/ids.js';
 import { CREATOR_ALL_ACL, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type ComparisonSpec, oneOf } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, withSteps } from '../runner/checks/comparison.js';
 import { countSituations, type Step } from './grade-situations.js';
-import { ALICE, TreeUnderTest } from './grade-trees.js';
+import { ALICE, BOB, TreeUnderTest } from './grade-trees.js';
 
 type TreeModule = typeof import('#01-data-model/data-tree.js');
 
@@ -30,7 +30,8 @@ const PARENTS = ['/a', '/b'];
 /** Only leaves get an owner, because an ephemeral node cannot have children. */
 const LEAVES = ['/a/x', '/a/y', '/b/x', '/c'];
 /** A session id starts with the id of its server, so it is negative on server 128 and above. */
-const SESSIONS = [ALICE, ALICE, ALICE, sessionId(-0x7fff_ffff_ffff_ffffn)];
+const NEGATIVE_SESSION = sessionId(-0x7fff_ffff_ffff_ffffn);
+const SESSIONS = [ALICE, ALICE, ALICE, NEGATIVE_SESSION];
 /** Marks a kind of node that this server does not know. */
 const UNKNOWN_MARKER = sessionId(ttlOwner(1000) | (1n << 40n));
 const OWNERS = [NO_SESSION, ...SESSIONS, CONTAINER_OWNER, ttlOwner(1000), UNKNOWN_MARKER];
@@ -112,6 +113,20 @@ export const TREE_COMPARISON: ComparisonSpec<TreeModule, Fixture, Step, Config> 
     };
   },
 };
+
+const WITH_TTL_NODES: readonly Config[] = [true, true, false].map((hasListener) => ({
+  extendedTypes: true,
+  hasListener,
+}));
+
+/** Without wrapped counters, old logs, negative session IDs and unknown markers. */
+export const ORDINARY_COMPARISON = withSteps({ ...TREE_COMPARISON, configurations: WITH_TTL_NODES }, (step) => ({
+  ...step,
+  count: Math.abs(step.count) < 2 ** 30 ? step.count : 5,
+  parentCVersion: Math.abs(step.parentCVersion),
+  owner: step.owner === NEGATIVE_SESSION || step.owner === UNKNOWN_MARKER ? BOB : step.owner,
+  session: step.session === NEGATIVE_SESSION ? BOB : step.session,
+}));
 
 /** Makes a step one that a server could issue for this tree, and whose result the contract specifies. */
 function adaptToTree(step: Step, tree: DataTree): Step {

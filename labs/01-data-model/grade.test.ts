@@ -3,8 +3,8 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import { READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
-import { compared, simulated, unit } from '../runner/checks/checks.js';
-import { TREE_COMPARISON } from './grade-calls.js';
+import { compared, simulated, USE_BIGINTS, unit } from '../runner/checks/checks.js';
+import { ORDINARY_COMPARISON, TREE_COMPARISON } from './grade-calls.js';
 import { randomOperations } from './grade-clients.js';
 import { busyWriters, closingSessions, expectSameTreeAfterRestart } from './grade-restarts.js';
 import { TREE_SITUATIONS } from './grade-situations.js';
@@ -23,7 +23,11 @@ unit({ gap: '01.1', name: "stat() reports the node's fields", invariant: INDEPEN
   const tree = new TreeUnderTest(attempt);
   const fields = { czxid: 11, mzxid: 12, pzxid: 13, ctime: 14, mtime: 15, version: 16, aversion: 17 };
   tree.restore('/payout', fields, 'batch=100 €');
-  tree.expectStat('/payout', { ...fields, dataLength: 13, numChildren: 0, cversion: 0, ephemeralOwner: 0n as never });
+  // One group of the handout's table at a time, so that a failure names only a few fields.
+  tree.expectStat('/payout', { czxid: 11, ctime: 14, ephemeralOwner: 0n as never });
+  tree.expectStat('/payout', { version: 16, mzxid: 12, mtime: 15, dataLength: 13 });
+  tree.expectStat('/payout', { cversion: 0, pzxid: 13, numChildren: 0 });
+  tree.expectStat('/payout', { aversion: 17 });
 });
 
 unit(
@@ -35,8 +39,6 @@ unit(
     tree.restore('/payout/a');
     tree.restore('/payout/b');
     tree.expectStat('/payout', { cversion: 8, numChildren: 2 });
-    tree.restore('/busy', { cversion: 1_200_000_000 });
-    tree.expectStat('/busy', { cversion: -1_894_967_296 });
   },
 );
 
@@ -135,10 +137,6 @@ unit({ gap: '01.4', name: "a delete is reflected in the parent's Stat", invarian
   tree.expectPaths('/payout', '/payout/b');
   tree.expectStat('/payout', { numChildren: 1, cversion: 3, pzxid: 4 });
   tree.expectStat('/payout', { mzxid: 1, mtime: 1000, version: 0, aversion: 0 });
-  const highZxid = zxid(2n ** 60n + 1n);
-  attempt.record(`deleteNode('/payout/b') in transaction ${highZxid}`);
-  tree.tree.deleteNode('/payout/b', highZxid);
-  tree.expectStat('/payout', { pzxid: highZxid });
 });
 
 // ---------------------------------------------------------------------------------------- 01.5 closing a session
@@ -190,7 +188,7 @@ simulated(
     gap: '01.1',
     name: 'clients see the correct Stat for every kind of node',
     invariant: INDEPENDENT_FIELDS,
-    points: 3,
+    points: 2,
     seeds: 8,
   },
   async (attempt) => {
@@ -222,13 +220,61 @@ simulated(
   (attempt) => expectSameTreeAfterRestart(attempt, closingSessions),
 );
 
+const { negativeSession, legacyCreate, wrappedCreate, ttlDisabled, ...ORDINARY_SITUATIONS } = TREE_SITUATIONS;
+
 compared(
   {
     gap: '01.5',
     name: 'random transactions on a tree that may be ahead of them',
     invariant: MATCHES_CONTRACT,
-    points: 2,
-    situations: Object.values(TREE_SITUATIONS),
+    situations: Object.values(ORDINARY_SITUATIONS),
+  },
+  ORDINARY_COMPARISON,
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+unit(
+  {
+    gap: '01.1',
+    name: 'cversion wraps around as a signed 32-bit integer',
+    invariant: 'Every counter in a Stat fits the int that carries it on the wire.',
+    points: 0,
+    cornerCase: 'A JavaScript number keeps growing where a Java int turns negative. Append `| 0` to the result.',
+  },
+  (attempt) => {
+    const tree = new TreeUnderTest(attempt);
+    tree.restore('/busy', { cversion: 1_200_000_000 });
+    tree.expectStat('/busy', { cversion: -1_894_967_296 });
+  },
+);
+
+unit(
+  {
+    gap: '01.4',
+    name: 'pzxid keeps all 64 bits of a zxid',
+    invariant: PARENT_UPDATE,
+    cornerCase: USE_BIGINTS,
+  },
+  (attempt) => {
+    const tree = new TreeUnderTest(attempt);
+    tree.create('/payout');
+    tree.create('/payout/a', { parentCVersion: 1 });
+    const highZxid = zxid(2n ** 60n + 1n);
+    attempt.record(`deleteNode('/payout/a') in transaction ${highZxid}`);
+    tree.tree.deleteNode('/payout/a', highZxid);
+    tree.expectStat('/payout', { pzxid: highZxid });
+  },
+);
+
+compared(
+  {
+    gap: '01.5',
+    name: 'random transactions with wrapped counters, old logs and unusual owners',
+    invariant: MATCHES_CONTRACT,
+    situations: [negativeSession, legacyCreate, wrappedCreate, ttlDisabled],
+    cornerCase:
+      "A parentCVersion of exactly -1 comes from an old log, and means the parent's cversion plus one. Other negative counters have wrapped around. A session ID can be negative too, so let `kind` decide whether a node is ephemeral.",
   },
   TREE_COMPARISON,
 );

@@ -33,6 +33,8 @@ const SITUATIONS = {
   exactlyFull: 'a write that fills the buffer exactly',
   doublingIsNotEnough: 'a value that needs more than twice the capacity',
   growsInVector: 'a buffer that grows while a vector is written',
+} as const;
+export const SURROGATE_SITUATIONS = {
   longText: 'a long string with code units of every width',
   unpairedSurrogate: 'an unpaired surrogate',
 } as const;
@@ -94,8 +96,8 @@ export const ARCHIVE_COMPARISON: ComparisonSpec<ArchiveModule, Fixture, Step, nu
 function write(fixture: Fixture, { call, text, bytes, list, isNull }: Step): unknown {
   const { module, attempt } = fixture;
   if (call === 'writeString' && !isNull) {
-    if (text === LONG_TEXT) reach(SITUATIONS.longText);
-    if (text === UNPAIRED_SURROGATES) reach(SITUATIONS.unpairedSurrogate);
+    if (text === LONG_TEXT) reach(SURROGATE_SITUATIONS.longText);
+    if (text === UNPAIRED_SURROGATES) reach(SURROGATE_SITUATIONS.unpairedSurrogate);
   }
   if (call === 'juteStringByteLength') return attempt.function(call, module.juteStringByteLength)(text);
   if (call === 'writeJuteString') {

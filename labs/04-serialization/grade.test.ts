@@ -15,9 +15,10 @@ import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { SourceInputArchive } from '#20-data-files/io/source-input-archive.js';
 import { fromHex, int, text, toHex } from '../runner/checks/bytes.js';
 import { budget, compared, simulated, unit } from '../runner/checks/checks.js';
+import { withSteps } from '../runner/checks/comparison.js';
 import { host } from '../runner/checks/host.js';
 import { MAX_ALLOCATION_RATIO, measureAllocations } from './grade-budget.js';
-import { ARCHIVE_COMPARISON, ARCHIVE_SITUATIONS } from './grade-calls.js';
+import { ARCHIVE_COMPARISON, ARCHIVE_SITUATIONS, SURROGATE_SITUATIONS } from './grade-calls.js';
 import { ForeignClient, type Reply } from './grade-foreign-client.js';
 
 const OUTPUT_IS_PRESERVED = 'Later writes never change or reorder the bytes already written.';
@@ -27,6 +28,8 @@ const NO_READ_PAST_END = 'A reader never reads past the end of its message.';
 const LENGTHS_ARE_VALIDATED = 'An untrusted length is validated before it is used.';
 const NULL_IS_NOT_EMPTY = 'Null and empty values remain distinct.';
 const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
+const NOT_UTF_8 =
+  "Jute differs from UTF-8 only for surrogates, such as the two halves of 💰: each takes three bytes. Node's encoder combines them, so encode each `charCodeAt` yourself.";
 const ROUND_TRIP = 'Reading returns the values that were written.';
 
 // ------------------------------------------------------------------------------------- 04.1 grow the buffer
@@ -72,31 +75,38 @@ unit({ gap: '04.2', name: "a string's length is counted in bytes", invariant: SA
   attempt.equal(byteLength('€'), 3);
   attempt.equal(byteLength('\u007f\u0080'), 3);
   attempt.equal(byteLength('\u07ff\u0800'), 5);
-  attempt.equal(byteLength('💰'), 6);
   attempt.equal(byteLength(''), 0);
 });
 
-unit({ gap: '04.2', name: 'each UTF-16 code unit is encoded separately', invariant: SAME_BYTES }, (attempt) => {
-  const write = attempt.function('writeJuteString', writeJuteString);
-  const encode = (value: string, lengthBytes: number): string => {
-    const memory = Buffer.alloc(lengthBytes + 2, 0xee);
-    write(memory, 1, value);
-    return toHex(memory);
-  };
-  attempt.equal(encode('w1', 2), 'ee 77 31 ee');
-  attempt.equal(encode('\u007f\u0080', 3), 'ee 7f c2 80 ee');
-  attempt.equal(encode('\u07ff\u0800', 5), 'ee df bf e0 a0 80 ee');
-  attempt.equal(encode('é€', 5), 'ee c3 a9 e2 82 ac ee');
-  attempt.equal(encode('💰', 6), 'ee ed a0 bd ed b2 b0 ee');
-});
+unit(
+  { gap: '04.2', name: 'each UTF-16 code unit is encoded separately', invariant: SAME_BYTES, cornerCase: NOT_UTF_8 },
+  (attempt) => {
+    const write = attempt.function('writeJuteString', writeJuteString);
+    const encode = (value: string, lengthBytes: number): string => {
+      const memory = Buffer.alloc(lengthBytes + 2, 0xee);
+      write(memory, 1, value);
+      return toHex(memory);
+    };
+    attempt.equal(encode('w1', 2), 'ee 77 31 ee');
+    attempt.equal(encode('\u007f\u0080', 3), 'ee 7f c2 80 ee');
+    attempt.equal(encode('\u07ff\u0800', 5), 'ee df bf e0 a0 80 ee');
+    attempt.equal(encode('é€', 5), 'ee c3 a9 e2 82 ac ee');
+    attempt.equal(encode('💰', 6), 'ee ed a0 bd ed b2 b0 ee');
+    attempt.equal(attempt.function('juteStringByteLength', juteStringByteLength)('💰'), 6);
+    const archive = attempt.construct('archive', BinaryOutputArchive, 8);
+    archive.writeString('w1');
+    archive.writeString('é💰');
+    attempt.equal(toHex(archive.bytes()), '00 00 00 02 77 31 00 00 00 08 c3 a9 ed a0 bd ed b2 b0');
+  },
+);
 
 unit(
   { gap: '04.2', name: 'a string is written as its length followed by its bytes', invariant: SAME_BYTES },
   (attempt) => {
     const archive = attempt.construct('archive', BinaryOutputArchive, 8);
     archive.writeString('w1');
-    archive.writeString('é💰');
-    attempt.equal(toHex(archive.bytes()), '00 00 00 02 77 31 00 00 00 08 c3 a9 ed a0 bd ed b2 b0');
+    archive.writeString('é€€');
+    attempt.equal(toHex(archive.bytes()), '00 00 00 02 77 31 00 00 00 08 c3 a9 e2 82 ac e2 82 ac');
   },
 );
 
@@ -405,10 +415,9 @@ compared(
     gap: '04.5',
     name: 'random writes and reads match the reference implementation',
     invariant: MATCHES_CONTRACT,
-    points: 2,
     situations: ARCHIVE_SITUATIONS,
   },
-  ARCHIVE_COMPARISON,
+  withSteps(ARCHIVE_COMPARISON, (step) => ({ ...step, text: step.text.replace(/[\ud800-\udfff]/g, '€') })),
 );
 
 budget(
@@ -425,3 +434,16 @@ budget(
 
 /** Returns the name of the reply's error code, which is more readable than the number. */
 const outcomeOf = (reply: Reply | undefined): string => (reply ? errorCodeName(reply.error) : 'none');
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+compared(
+  {
+    gap: '04.2',
+    name: 'random strings with surrogates',
+    invariant: MATCHES_CONTRACT,
+    situations: Object.values(SURROGATE_SITUATIONS),
+    cornerCase: NOT_UTF_8,
+  },
+  ARCHIVE_COMPARISON,
+);

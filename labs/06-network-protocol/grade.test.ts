@@ -151,10 +151,6 @@ unit(
       `${previousSteps.length}: type ${type}, ${archive.readInt()}`;
     attempt.equal(read(archive, readStep), ['0: type 1, 7', '1: type 5, 8']);
     attempt.equal(archive.readInt(), 42, 'the int after the steps');
-    const stepCount = 15_000;
-    attempt.record(`readSteps: ${stepCount} steps without records`);
-    const large = new BinaryInputArchive(fromHex('0000000100ffffffff'.repeat(stepCount), LAST_HEADER));
-    attempt.equal(readSteps(large, (type) => type).length, stepCount, 'the number of steps');
   },
 );
 
@@ -191,7 +187,6 @@ simulated(
     gap: '06.1',
     name: 'an oversized length closes the connection immediately',
     invariant: REJECTED_EARLY,
-    points: 2,
     seeds: 3,
   },
   async (attempt) => {
@@ -293,5 +288,22 @@ budget(
     }
     attempt.equal(frames, 1, 'the number of intact frames');
     return allocatedBytes / frame.length;
+  },
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+unit(
+  {
+    gap: '06.4',
+    name: 'a multi can have 15,000 steps',
+    invariant: ALL_STEPS,
+    cornerCase: 'One recursive call for each step overflows the stack. Use a loop.',
+  },
+  (attempt) => {
+    const stepCount = 15_000;
+    attempt.record(`readSteps: ${stepCount} steps without records`);
+    const large = new BinaryInputArchive(fromHex('0000000100ffffffff'.repeat(stepCount), LAST_HEADER));
+    attempt.equal(readSteps(large, (type) => type).length, stepCount, 'the number of steps');
   },
 );

@@ -8,6 +8,7 @@ import {
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
+import { withSteps } from '../runner/checks/comparison.js';
 import { EVEN_RUNS, evenVotersOf } from '../runner/checks/even-ensembles.js';
 import type { SimulatedAttempt } from '../runner/checks/simulated-attempt.js';
 import { PEER_COMPARISON, SITUATIONS } from './grade-calls.js';
@@ -365,15 +366,16 @@ simulated(
   },
 );
 
+const { manyShortRoles, ...ORDINARY_SITUATIONS } = SITUATIONS;
+
 compared(
   {
     gap: '08.6',
     name: 'random sequences of events match the reference',
     invariant: MATCHES_CONTRACT,
-    points: 2,
-    situations: Object.values(SITUATIONS),
+    situations: Object.values(ORDINARY_SITUATIONS),
   },
-  PEER_COMPARISON,
+  withSteps(PEER_COMPARISON, (step) => ({ ...step, roles: step.roles.slice(0, 7) })),
 );
 
 explored(
@@ -385,4 +387,17 @@ explored(
     situations: Object.values(SEARCH_SITUATIONS),
   },
   PEER_SEARCH,
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+compared(
+  {
+    gap: '08.4',
+    name: 'the backoff does not overflow after dozens of short roles',
+    invariant: MATCHES_CONTRACT,
+    situations: [manyShortRoles],
+    cornerCase: 'A left shift keeps only 32 bits. Double the limit with `*` or `**`, and cap the result.',
+  },
+  PEER_COMPARISON,
 );

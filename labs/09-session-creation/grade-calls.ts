@@ -170,6 +170,19 @@ export const HANDSHAKE_COMPARISON: ComparisonSpec<HandshakeModule, Fixture, Step
   }),
 };
 
+/** Leaves out IDs that are negative, reserved or about to wrap around, and zxids beyond 53 bits. */
+export function withoutExtremes(step: Step): Step {
+  const onOrdinaryServer = <T extends { server: number }>(of: T): T => ({ ...of, server: of.server % 128 || 3 });
+  return {
+    ...onOrdinaryServer(step),
+    open: step.open.map(onOrdinaryServer),
+    last: step.last.map(onOrdinaryServer),
+    count: step.count.replace('ffffffffff', '0000002000'),
+    restartMs: step.restartMs < 2 ** 41 ? step.restartMs : 0x1000,
+    lastZxid: BigInt.asUintN(53, step.lastZxid),
+  };
+}
+
 function apply({ module, attempt }: Fixture, step: Step): unknown {
   const { call, server, startMs, timeoutMs, isReadOnly } = step;
   const id = parseSessionId(`${formatServerByte(server)} ${step.count}`);

@@ -18,7 +18,8 @@ import {
 import type { Attempt } from '../runner/checks/attempt.js';
 import { fromHex, toHex } from '../runner/checks/bytes.js';
 import { compared, simulated, unit } from '../runner/checks/checks.js';
-import { HANDSHAKE_COMPARISON, SITUATIONS } from './grade-calls.js';
+import { withSteps } from '../runner/checks/comparison.js';
+import { HANDSHAKE_COMPARISON, SITUATIONS, withoutExtremes } from './grade-calls.js';
 import { closeSession, connectWithEphemeral, HandshakeClient, startServer } from './grade-clients.js';
 import { readDataFiles, restartWithData } from './grade-data.js';
 import { expectFirstId, formatSessionId, type History, parseSessionId } from './grade-ids.js';
@@ -37,6 +38,12 @@ const COMPLETE_RESPONSE = 'The response contains everything that the client need
 function expectFirst(attempt: Attempt, startMs: number, serverId: number, parts: string): void {
   const first = attempt.function('firstSessionId', firstSessionId);
   attempt.equal(formatSessionId(first(startMs, serverId)), parts);
+}
+
+function expectServerId(attempt: Attempt, server: number): void {
+  const parts = `${server.toString(16).padStart(2, '0')} 0000000005 0003`;
+  attempt.record(`serverIdOf ${parts}`);
+  attempt.equal(serverIdOf(parseSessionId(parts)), server);
 }
 
 function expectNext(attempt: Attempt, parts: string, nextParts: string): void {
@@ -62,36 +69,60 @@ unit({ gap: '09.1', name: 'the start time is truncated to 40 bits', invariant: U
   expectFirst(attempt, 1_767_225_600_000, 2, '02 9b76daa800 0000');
 });
 
-unit({ gap: '09.1', name: 'a session ID is a signed 64-bit integer', invariant: UNIQUE_IDS }, (attempt) => {
-  expectFirst(attempt, 5, 255, 'ff 0000000005 0000');
-  attempt.record('firstSessionId(5, 255)');
-  attempt.equal<bigint>(firstSessionId(5, 255), -72_057_594_037_600_256n);
-});
+unit(
+  {
+    gap: '09.1',
+    name: 'a session ID is a signed 64-bit integer',
+    invariant: UNIQUE_IDS,
+    cornerCase:
+      'On servers 128 to 255, the top bit makes the ID negative. BigInt.asIntN(64, x) converts to a signed value, and BigInt.asUintN(8, x) makes a byte unsigned again.',
+  },
+  (attempt) => {
+    expectFirst(attempt, 5, 255, 'ff 0000000005 0000');
+    attempt.record('firstSessionId(5, 255)');
+    attempt.equal<bigint>(firstSessionId(5, 255), -72_057_594_037_600_256n);
+    expectNext(attempt, 'ff 0000000005 0000', 'ff 0000000005 0001');
+    for (const server of [128, 255]) expectServerId(attempt, server);
+  },
+);
 
 unit({ gap: '09.1', name: 'the next ID is the current ID plus one', invariant: UNIQUE_IDS }, (attempt) => {
   expectNext(attempt, '01 0000000005 0000', '01 0000000005 0001');
   expectNext(attempt, '01 0000000005 ffff', '01 0000000006 0000');
-  expectNext(attempt, 'ff 0000000005 0000', 'ff 0000000005 0001');
 });
 
-unit({ gap: '09.1', name: 'IDs wrap around without changing the server ID', invariant: UNIQUE_IDS }, (attempt) => {
-  expectNext(attempt, '01 ffffffffff ffff', '01 0000000000 0000');
-  expectNext(attempt, 'ff ffffffffff ffff', 'ff 0000000000 0000');
-});
+unit(
+  {
+    gap: '09.1',
+    name: 'IDs wrap around without changing the server ID',
+    invariant: UNIQUE_IDS,
+    cornerCase:
+      'Add one to the low 56 bits only, and truncate them with BigInt.asUintN(56, x), so that the carry cannot reach the server ID.',
+  },
+  (attempt) => {
+    expectNext(attempt, '01 ffffffffff ffff', '01 0000000000 0000');
+    expectNext(attempt, 'ff ffffffffff ffff', 'ff 0000000000 0000');
+  },
+);
 
-unit({ gap: '09.1', name: 'the two reserved IDs are skipped', invariant: UNIQUE_IDS }, (attempt) => {
-  expectFirst(attempt, 0, 0, '00 0000000000 0001');
-  expectFirst(attempt, 0, 128, '80 0000000000 0001');
-  expectNext(attempt, '00 ffffffffff ffff', '00 0000000000 0001');
-  expectNext(attempt, '80 ffffffffff ffff', '80 0000000000 0001');
-});
+unit(
+  {
+    gap: '09.1',
+    name: 'the two reserved IDs are skipped',
+    invariant: UNIQUE_IDS,
+    cornerCase:
+      'Both firstSessionId and nextSessionId can arrive at NO_SESSION or RESERVED_FOR_CONTAINERS. Pass both results through one helper that adds one to those.',
+  },
+  (attempt) => {
+    expectFirst(attempt, 0, 0, '00 0000000000 0001');
+    expectFirst(attempt, 0, 128, '80 0000000000 0001');
+    expectNext(attempt, '00 ffffffffff ffff', '00 0000000000 0001');
+    expectNext(attempt, '80 ffffffffff ffff', '80 0000000000 0001');
+  },
+);
 
 unit({ gap: '09.1', name: 'the server ID is read from the top byte', invariant: UNIQUE_IDS }, (attempt) => {
-  for (const server of [0, 1, 127, 128, 255]) {
-    const parts = `${server.toString(16).padStart(2, '0')} 0000000005 0003`;
-    attempt.record(`serverIdOf ${parts}`);
-    attempt.equal(serverIdOf(parseSessionId(parts)), server);
-  }
+  for (const server of [0, 1, 127]) expectServerId(attempt, server);
 });
 
 // ---------------------------------------------------------------------------- 09.2 the first ID after a start
@@ -138,7 +169,6 @@ unit(
     const open = ['01 0000001000 0001', '01 0000001000 0007', '01 0000000fff 0009'].map(parseSessionId);
     expectAfter(attempt, { open });
     expectAfter(attempt, { open: open.reverse() });
-    expectManyOpenSessions(attempt);
   },
 );
 
@@ -393,7 +423,6 @@ simulated(
     gap: '09.4',
     name: "a client that has seen exactly the server's last zxid is accepted",
     invariant: MONOTONIC_READS,
-    points: 2,
     seeds: 3,
   },
   async (attempt) => {
@@ -454,15 +483,42 @@ simulated(
   },
 );
 
+const { reserved, wraps, timeWraps, negativeKnownId, negativeSession, hugeZxid, ...ORDINARY_SITUATIONS } = SITUATIONS;
+
 compared(
   {
     gap: '09.5',
     name: 'random calls give the same results as the reference',
     invariant: MATCHES_CONTRACT,
-    points: 2,
-    situations: Object.values(SITUATIONS),
+    situations: Object.values(ORDINARY_SITUATIONS),
   },
-  HANDSHAKE_COMPARISON,
+  withSteps(HANDSHAKE_COMPARISON, withoutExtremes),
 );
 
 const HOUR_MS = 3_600_000;
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+unit(
+  {
+    gap: '09.2',
+    name: 'the history can have 200,000 open sessions',
+    invariant: UNIQUE_IDS,
+    cornerCase: 'Spreading the sessions into the arguments of a call overflows the stack. Use a loop.',
+  },
+  (attempt) => {
+    expectManyOpenSessions(attempt);
+  },
+);
+
+compared(
+  {
+    gap: '09.5',
+    name: 'random calls with negative, reserved and wrapped IDs, and huge zxids',
+    invariant: MATCHES_CONTRACT,
+    situations: [reserved, wraps, timeWraps, negativeKnownId, negativeSession, hugeZxid],
+    cornerCase:
+      'Only NO_SESSION means that a client has no session: other IDs can be negative. Compare times before you truncate them to 40 bits, and keep IDs and zxids as bigints.',
+  },
+  HANDSHAKE_COMPARISON,
+);

@@ -3,7 +3,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ProtocolError } from '#10-client-cnxn/client-errors.js';
 import * as submission from '#10-client-cnxn/outstanding-requests.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
+import { compared, explored, simulated, USE_BIGINTS, unit } from '../runner/checks/checks.js';
 import { MAX_XID, REQUESTS_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { checkNoChangeIsMissed, checkOutcomesAreAccurate, checkRepliesMatchCalls } from './grade-clients.js';
 import { PipelineHarness } from './grade-requests.js';
@@ -16,6 +16,8 @@ const ACCURATE_OUTCOMES =
 const NO_CHANGE_LOST = 'A change made between two connections still fires its watch.';
 const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 
+const XID_WRAPS = 'Negative xids are reserved, so the xid after the highest one is 1 again.';
+
 const createHarness = (attempt: Attempt): PipelineHarness => new PipelineHarness(attempt, submission);
 
 // ------------------------------------------------------------------------------------- 10.1 sending requests
@@ -27,13 +29,9 @@ unit({ gap: '10.1', name: 'requests are sent in call order with increasing xids'
   harness.call('c');
   harness.send();
   harness.expectSent('a', 'b', 'c');
-  attempt.record(`this.xid reaches ${MAX_XID - 1}`);
-  Object.assign(harness.requests, { xid: MAX_XID - 1 });
-  harness.call('d', 'e');
-  harness.send();
   attempt.equal(
     harness.unanswered.map(({ xid }) => xid),
-    [1, 2, 3, MAX_XID, 1],
+    [1, 2, 3],
     'the xids',
   );
   attempt.equal(harness.requests.hasInFlight, true, 'hasInFlight');
@@ -47,13 +45,6 @@ unit({ gap: '10.1', name: 'requests stay queued while the socket is congested', 
   attempt.equal(harness.requests.hasUnsent, true, 'hasUnsent');
   harness.send();
   harness.expectSent('a', 'b');
-  const backlog = 30_000;
-  attempt.record(`the application makes ${backlog} more calls`);
-  attempt.withoutRecording(() => {
-    for (let index = 0; index < backlog; index++) harness.call(`call ${index}`);
-  });
-  harness.send();
-  attempt.equal(harness.drainSent().length, backlog, 'the number of requests sent');
 });
 
 unit({ gap: '10.1', name: 'a canceled request is not sent', invariant: IN_ORDER }, (attempt) => {
@@ -90,11 +81,6 @@ unit(
     harness.expectDelivered('b: NoNode, notDone');
     attempt.equal(harness.requests.hasInFlight, false, 'hasInFlight');
     attempt.equal(String(harness.requests.lastZxidSeen), '8', 'lastZxidSeen');
-    const highZxid = 2n ** 60n + 1n;
-    harness.call('c');
-    harness.send();
-    harness.reply({ zxid: highZxid });
-    attempt.equal<bigint>(harness.requests.lastZxidSeen, highZxid, 'lastZxidSeen');
   },
 );
 
@@ -174,7 +160,7 @@ simulated(
     gap: '10.3',
     name: "reported outcomes match the server's state after connection losses",
     invariant: ACCURATE_OUTCOMES,
-    points: 4,
+    points: 3,
     seeds: 20,
   },
   checkOutcomesAreAccurate,
@@ -185,21 +171,26 @@ simulated(
     gap: '10.4',
     name: 'a watcher sees the latest data despite connection losses',
     invariant: NO_CHANGE_LOST,
-    points: 4,
+    points: 3,
     seeds: 20,
   },
   checkNoChangeIsMissed,
 );
+
+const { xidWraps, ...ORDINARY_SITUATIONS } = SITUATIONS;
 
 compared(
   {
     gap: '10.4',
     name: 'random call sequences match the reference solution',
     invariant: MATCHES_CONTRACT,
-    points: 3,
-    situations: Object.values(SITUATIONS),
+    points: 2,
+    situations: Object.values(ORDINARY_SITUATIONS),
   },
-  REQUESTS_COMPARISON,
+  {
+    ...REQUESTS_COMPARISON,
+    configurations: REQUESTS_COMPARISON.configurations?.map((config) => ({ ...config, lastXid: 0 })) ?? [],
+  },
 );
 
 // ----------------------------------------------------------------------------------------- exhaustive search
@@ -224,4 +215,75 @@ explored(
     situations: Object.values(WATCH_SITUATIONS),
   },
   WATCHES_SEARCH,
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+unit(
+  {
+    gap: '10.1',
+    name: 'the xid wraps around to 1',
+    invariant: IN_ORDER,
+    points: 0,
+    cornerCase: XID_WRAPS,
+  },
+  (attempt) => {
+    const harness = createHarness(attempt);
+    attempt.record(`this.xid reaches ${MAX_XID - 1}`);
+    Object.assign(harness.requests, { xid: MAX_XID - 1 });
+    harness.call('a', 'b');
+    harness.send();
+    attempt.equal(
+      harness.unanswered.map(({ xid }) => xid),
+      [MAX_XID, 1],
+      'the xids',
+    );
+  },
+);
+
+unit(
+  {
+    gap: '10.1',
+    name: 'a backlog of 30,000 requests is sent at once',
+    invariant: IN_ORDER,
+    cornerCase: 'One recursive call for each request overflows the stack. Use a loop.',
+  },
+  (attempt) => {
+    const harness = createHarness(attempt);
+    const backlog = 30_000;
+    attempt.record(`the application makes ${backlog} calls`);
+    attempt.withoutRecording(() => {
+      for (let index = 0; index < backlog; index++) harness.call(`call ${index}`);
+    });
+    harness.send();
+    attempt.equal(harness.drainSent().length, backlog, 'the number of requests sent');
+  },
+);
+
+unit(
+  {
+    gap: '10.2',
+    name: 'lastZxidSeen keeps all 64 bits of a zxid',
+    invariant: NO_CHANGE_LOST,
+    cornerCase: USE_BIGINTS,
+  },
+  (attempt) => {
+    const harness = createHarness(attempt);
+    const highZxid = 2n ** 60n + 1n;
+    harness.call('a');
+    harness.send();
+    harness.reply({ zxid: highZxid });
+    attempt.equal<bigint>(harness.requests.lastZxidSeen, highZxid, 'lastZxidSeen');
+  },
+);
+
+compared(
+  {
+    gap: '10.1',
+    name: 'random call sequences in which the xid wraps around',
+    invariant: MATCHES_CONTRACT,
+    situations: [xidWraps],
+    cornerCase: XID_WRAPS,
+  },
+  REQUESTS_COMPARISON,
 );

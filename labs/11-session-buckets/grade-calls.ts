@@ -1,7 +1,7 @@
 /** The differential test of lab 11: random sequences of calls to an expiry queue. */
 import type { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
+import { type ComparisonSpec, oneOf, simplifyToward, withSteps } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';
 import { CALLBACK_ACTIONS, type CallbackAction, type Element, expireDue } from './grade-expiry.js';
 
@@ -117,6 +117,15 @@ export const QUEUE_COMPARISON: ComparisonSpec<QueueModule, Fixture, Step, Config
   sequences: 700,
   maxSteps: 40,
 };
+
+/** Without weeks of uptime and long pauses. */
+export const ORDINARY_COMPARISON = withSteps(
+  {
+    ...QUEUE_COMPARISON,
+    configurations: CONFIGURATIONS.map((config) => ({ ...config, startMs: config.startMs % 2 ** 20 })),
+  },
+  (step) => (step.intervals === LONG_PAUSE ? { ...step, intervals: 1 } : step),
+);
 
 function apply(fixture: Fixture, step: Step): unknown {
   const { queue, config } = fixture;

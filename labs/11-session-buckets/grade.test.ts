@@ -2,7 +2,7 @@
 
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
 import { compared, simulated, unit } from '../runner/checks/checks.js';
-import { QUEUE_COMPARISON, QUEUE_SITUATIONS } from './grade-calls.js';
+import { ORDINARY_COMPARISON, QUEUE_COMPARISON, QUEUE_SITUATIONS } from './grade-calls.js';
 import {
   connectAndExpire,
   connectWithEphemeral,
@@ -18,6 +18,9 @@ const BUCKET_IS_LATER = "A bucket's due time is strictly later than every time t
 const NEVER_EARLY = 'An element expires up to one interval late, never early.';
 const ONE_BUCKET = 'An element is in exactly one bucket.';
 const REMOVAL_IS_FINAL = 'A removed element never expires, and removing it does not affect other elements.';
+const USE_A_LOOP = 'After a long pause, one recursive call for each due bucket overflows the stack. Use a loop.';
+const NO_BIT_OPERATORS =
+  'Bitwise operators truncate to 32 bits, which a clock in milliseconds exceeds after 25 days. Use Math.floor.';
 const ATOMIC_EXPIRY = 'A bucket expires atomically and exactly once, and leaves nothing in the queue.';
 
 // ------------------------------------------------------------------------- 11.1 mapping a time to a bucket
@@ -301,6 +304,7 @@ simulated(
     invariant: 'Every due session expires, however late the server polls.',
     points: 2,
     seeds: 3,
+    cornerCase: USE_A_LOOP,
   },
   async (attempt) => {
     const zoo = attempt.server({ config: { tickTimeMs: TICK_MS } });
@@ -340,6 +344,7 @@ simulated(
     invariant: NEVER_EARLY,
     points: 2,
     seeds: 1,
+    cornerCase: NO_BIT_OPERATORS,
   },
   async (attempt) => {
     const tickTimeMs = 60_000;
@@ -353,15 +358,29 @@ simulated(
   },
 );
 
+const { largeIndex, longPause, ...ORDINARY_SITUATIONS } = QUEUE_SITUATIONS;
+
 compared(
   {
     gap: '11.5',
     name: 'random call sequences give the same results as the reference',
     invariant: MATCHES_CONTRACT,
-    points: 2,
-    situations: [...Object.values(QUEUE_SITUATIONS), ...Object.values(EXPIRY_SITUATIONS)],
+    situations: [...Object.values(ORDINARY_SITUATIONS), ...Object.values(EXPIRY_SITUATIONS)],
   },
-  QUEUE_COMPARISON,
+  ORDINARY_COMPARISON,
 );
 
 const DAY_MS = 24 * 60 * 60 * 1000;
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+compared(
+  {
+    gap: '11.5',
+    name: 'random call sequences with weeks of uptime and long pauses',
+    invariant: MATCHES_CONTRACT,
+    situations: [largeIndex, longPause],
+    cornerCase: `${NO_BIT_OPERATORS} ${USE_A_LOOP}`,
+  },
+  QUEUE_COMPARISON,
+);

@@ -1,7 +1,7 @@
 /** The checks of lab 12, in the order of the chapter. Each unit check depends only on its own gap and earlier ones. */
 
 import { zxid } from '#06-network-protocol/ids.js';
-import { compared, simulated, unit } from '../runner/checks/checks.js';
+import { compared, simulated, USE_BIGINTS, unit } from '../runner/checks/checks.js';
 import { CHANGES_COMPARISON } from './grade-calls.js';
 import { ALICE, BOB, ChangesUnderTest, ErrorCode, errorTxn, SUCCESS_TXN } from './grade-changes.js';
 import {
@@ -86,7 +86,12 @@ unit(
 );
 
 unit(
-  { gap: '12.1', name: 'cversion wraps around as a signed 32-bit integer', invariant: SEES_OUTSTANDING_CHANGES },
+  {
+    gap: '12.1',
+    name: 'cversion wraps around as a signed 32-bit integer',
+    invariant: SEES_OUTSTANDING_CHANGES,
+    cornerCase: 'A JavaScript number keeps growing where a Java int turns negative. Append `| 0` to the result.',
+  },
   (attempt) => {
     const test = new ChangesUnderTest(attempt);
     attempt.record('addToChildCount(/payout with cversion 2147483647, 1, 1)');
@@ -303,13 +308,27 @@ simulated(
   checkSessionClose,
 );
 
+const { highEpoch, ...ORDINARY_SITUATIONS } = CHANGES_SITUATIONS;
+
 compared(
   {
     gap: '12.5',
     name: 'random sequences of prepared and applied transactions match the reference',
     invariant: MATCHES_CONTRACT,
-    points: 2,
-    situations: Object.values(CHANGES_SITUATIONS),
+    situations: Object.values(ORDINARY_SITUATIONS),
+  },
+  { ...CHANGES_COMPARISON, configurations: [zxid(0n)] },
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+compared(
+  {
+    gap: '12.4',
+    name: 'random sequences with zxids beyond 53 bits',
+    invariant: MATCHES_CONTRACT,
+    situations: [highEpoch],
+    cornerCase: USE_BIGINTS,
   },
   CHANGES_COMPARISON,
 );

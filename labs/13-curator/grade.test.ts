@@ -1,7 +1,7 @@
 /** The checks of lab 13, in the order of the handout. Each unit check needs only the gaps up to its own. */
 import * as submission from '#13-curator/cached-tree.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
+import { budget, compared, explored, simulated, USE_BIGINTS, unit } from '../runner/checks/checks.js';
 import { measureRequests, measureRoundTrips } from './grade-budgets.js';
 import { SITUATIONS, TREE_COMPARISON } from './grade-calls.js';
 import { checkCacheConverges } from './grade-clients.js';
@@ -15,6 +15,18 @@ const FEW_REQUESTS = 'A refresh reads only what may have changed, and pipelines 
 const MATCHES_CONTRACT = 'Each method behaves as its doc comment specifies.';
 
 const createServer = (attempt: Attempt): FakeServer => new FakeServer(attempt, submission);
+
+function expectOneChangePerWrite(attempt: Attempt, epoch: bigint): void {
+  const server = new FakeServer(attempt, submission, { epoch });
+  server.create('/payout', '7');
+  server.put('/payout');
+  server.put('/payout');
+  server.expectEmitted('added /payout');
+  server.set('/payout', '8');
+  server.put('/payout');
+  server.expectEmitted('changed /payout');
+  server.expectCopy('/payout=8');
+}
 
 // -------------------------------------------------------------------------------------- 13.1 applying a read
 
@@ -32,20 +44,7 @@ unit({ gap: '13.1', name: 'a new node is added only if its parent is cached', in
 
 unit(
   { gap: '13.1', name: 'a write emits a change, and rereading an unchanged node does not', invariant: EMITTED_ONCE },
-  (attempt) => {
-    // The zxids of the second epoch need more than the 53 bits of a number.
-    for (const epoch of [0n, 1n << 28n]) {
-      const server = new FakeServer(attempt, submission, { epoch });
-      server.create('/payout', '7');
-      server.put('/payout');
-      server.put('/payout');
-      server.expectEmitted('added /payout');
-      server.set('/payout', '8');
-      server.put('/payout');
-      server.expectEmitted('changed /payout');
-      server.expectCopy('/payout=8');
-    }
-  },
+  (attempt) => expectOneChangePerWrite(attempt, 0n),
 );
 
 // ----------------------------------------------------------------------------------- 13.2 removing a subtree
@@ -253,10 +252,13 @@ compared(
     gap: '13.4',
     name: 'random call sequences match the reference solution',
     invariant: MATCHES_CONTRACT,
-    points: 3,
+    points: 2,
     situations: Object.values(SITUATIONS),
   },
-  TREE_COMPARISON,
+  {
+    ...TREE_COMPARISON,
+    configurations: TREE_COMPARISON.configurations?.map((config) => ({ ...config, epoch: 0n })) ?? [],
+  },
 );
 
 // ----------------------------------------------------------------------------------------- exhaustive search
@@ -298,4 +300,29 @@ budget(
     limit: 12,
   },
   measureRoundTrips,
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+unit(
+  {
+    gap: '13.1',
+    name: 'a write is noticed when zxids exceed 53 bits',
+    invariant: EMITTED_ONCE,
+    points: 0,
+    cornerCase: USE_BIGINTS,
+  },
+  (attempt) => {
+    expectOneChangePerWrite(attempt, 1n << 28n);
+  },
+);
+
+compared(
+  {
+    gap: '13.4',
+    name: 'random call sequences with zxids beyond 53 bits',
+    invariant: MATCHES_CONTRACT,
+    cornerCase: USE_BIGINTS,
+  },
+  TREE_COMPARISON,
 );

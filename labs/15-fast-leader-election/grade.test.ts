@@ -5,7 +5,7 @@ import type { Vote } from '#14-leader-election/vote.js';
 import { ElectionRound, shouldReply, totalOrderPredicate } from '#15-fast-leader-election/election-round.js';
 import { createElectionPlan, createFaultFreePlan } from '#simulator/cluster/election/election-plan.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
+import { budget, compared, explored, simulated, USE_BIGINTS, unit } from '../runner/checks/checks.js';
 import { ROUND_COMPARISON } from './grade-calls.js';
 import {
   candidate,
@@ -26,6 +26,7 @@ import { checkEvenEnsemble, EVEN_SEEDS } from './grade-even.js';
 import { electUnderLoad } from './grade-load.js';
 import { ELECTION_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
 import { SITUATIONS } from './grade-situations.js';
+import { CONFIGURATIONS } from './grade-steps.js';
 
 const MATCHES_CONTRACT = 'Each function behaves as its doc comment specifies.';
 const LEADER_COMPLETENESS = 'The leader has every committed transaction.';
@@ -50,9 +51,6 @@ unit(
     const empty = { ...candidate(1, 1, 5), peerEpoch: 2n };
     attempt.equal(isBetter(empty, candidate(3, 1, 99), three), true);
     attempt.equal(isBetter(candidate(3, 1, 99), empty, three), false);
-    // These epochs are the same as a `number`.
-    const late = { ...candidate(3, 1, 99), peerEpoch: 2n ** 60n };
-    attempt.equal(isBetter({ ...empty, peerEpoch: late.peerEpoch + 1n }, late, three), true);
   },
 );
 
@@ -508,15 +506,21 @@ simulated(
   electUnderLoad,
 );
 
+const { closeZxids, ...ORDINARY_SITUATIONS } = SITUATIONS;
+
 compared(
   {
     gap: '15.6',
     name: 'random sequences of notifications match the reference',
     invariant: MATCHES_CONTRACT,
-    points: 2,
-    situations: Object.values(SITUATIONS),
+    situations: Object.values(ORDINARY_SITUATIONS),
   },
-  ROUND_COMPARISON,
+  {
+    ...ROUND_COMPARISON,
+    configurations: CONFIGURATIONS.filter(({ firstRound, members }) =>
+      [firstRound, ...members].every((value) => value < 2n ** 53n),
+    ),
+  },
 );
 
 explored(
@@ -524,7 +528,6 @@ explored(
     gap: '15.5',
     name: 'no schedule of three servers elects a leader without a quorum',
     invariant: LEADER_COMPLETENESS,
-    points: 2,
     situations: Object.values(SEARCH_SITUATIONS),
   },
   ELECTION_SEARCH,
@@ -564,4 +567,31 @@ budget(
     await expectSettled(attempt, zoo, [1, 2, 3]);
     return Math.round(zoo.simulation.nowMs);
   },
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+unit(
+  {
+    gap: '15.1',
+    name: 'epochs beyond 53 bits are compared exactly',
+    invariant: LEADER_COMPLETENESS,
+    cornerCase: USE_BIGINTS,
+  },
+  (attempt) => {
+    const isBetter = attempt.function('totalOrderPredicate', totalOrderPredicate);
+    const late = { ...candidate(3, 1, 99), peerEpoch: 2n ** 60n };
+    attempt.equal(isBetter({ ...candidate(1, 1, 5), peerEpoch: late.peerEpoch + 1n }, late, [ensemble(3)]), true);
+  },
+);
+
+compared(
+  {
+    gap: '15.6',
+    name: 'random notifications with zxids, rounds and IDs beyond 53 bits',
+    invariant: MATCHES_CONTRACT,
+    situations: [closeZxids],
+    cornerCase: USE_BIGINTS,
+  },
+  ROUND_COMPARISON,
 );

@@ -258,20 +258,22 @@ compared(
     gap: '21.4',
     name: 'random sequences of operations and faults match the reference',
     invariant: MATCHES_CONTRACT,
-    points: 3,
+    points: 2,
     situations: Object.values(LOCK_SITUATIONS),
   },
   LOCK_COMPARISON,
 );
+
+const { overflow, ...ORDINARY_SITUATIONS } = ORDERING_SITUATIONS;
 
 compared(
   {
     gap: '21.1',
     name: 'random directory listings are ordered correctly',
     invariant: FIFO_ORDER,
-    situations: Object.values(ORDERING_SITUATIONS),
+    situations: Object.values(ORDINARY_SITUATIONS),
   },
-  ORDERING_COMPARISON,
+  { ...ORDERING_COMPARISON, configurations: [0] },
 );
 
 // ------------------------------------------------------------------------------------------ searches and budgets
@@ -320,4 +322,18 @@ budget(
     limit: 13,
   },
   async (attempt) => (await measureHandoffs(attempt)).requests,
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+compared(
+  {
+    gap: '21.1',
+    name: 'contenders stay in order when the sequence number overflows',
+    invariant: FIFO_ORDER,
+    situations: [overflow],
+    cornerCase:
+      'After 2^31 creates, the number in a name has a minus sign. Read it with `sequenceNumberOf` instead of taking the last ten characters.',
+  },
+  ORDERING_COMPARISON,
 );

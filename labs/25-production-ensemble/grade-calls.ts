@@ -23,10 +23,10 @@ const SITUATIONS = {
   leaderWithoutWeight: 'the leader remains a member without weight',
   leaderMoves: "the leader's quorum addresses change",
   tie: 'successors have acknowledged the same zxid',
-  largeZxids: 'a successor is chosen by zxids that a `number` cannot tell apart',
   noSuccessor: 'no follower can succeed the leader',
   otherAddressChanges: 'the addresses differ only in order, election port or client port',
 } as const;
+export const LARGE_ZXIDS = 'a successor is chosen by zxids that a `number` cannot tell apart';
 export const COMPARISON_SITUATIONS = [...Object.values(SITUATIONS), ...Object.values(LIST_SITUATIONS)];
 
 const GAPS = {
@@ -123,6 +123,13 @@ function generate(random: SeededRandom): Step {
   };
 }
 
+/** Moves the zxids of `LATE_EPOCH` to one in which a `number` is exact. */
+export function withoutLateEpoch(step: Step): Step {
+  const lower = (value: bigint): bigint =>
+    value < inEpoch(LATE_EPOCH, 0) ? value : value - inEpoch(LATE_EPOCH - 11, 0);
+  return { ...step, version: lower(step.version), servers: step.servers.map(([id, last]) => [id, lower(last)]) };
+}
+
 class Fixture {
   readonly server: MembershipUnderTest;
   private readonly module: MembershipModule;
@@ -198,7 +205,7 @@ class Fixture {
       reach(hasWeight(leader) ? SITUATIONS.leaderMoves : SITUATIONS.noSuccessor);
     if (followers.filter(([id, last]) => hasWeight(id) && last === winningZxid).length > 1) reach(SITUATIONS.tie);
     if (followers.some(([id, last]) => hasWeight(id) && last !== winningZxid && Number(last) === Number(winningZxid)))
-      reach(SITUATIONS.largeZxids);
+      reach(LARGE_ZXIDS);
     return designated;
   }
 

@@ -4,10 +4,11 @@ import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import { serverId } from '#14-leader-election/servers/server-id.js';
 import * as learners from '#25-production-ensemble/membership.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';
+import { budget, compared, explored, simulated, USE_BIGINTS, unit } from '../runner/checks/checks.js';
+import { withSteps } from '../runner/checks/comparison.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import { EVEN_RUNS, withEvenEnsembles } from '../runner/checks/even-ensembles.js';
-import { COMPARISON_SITUATIONS, MEMBERSHIP_COMPARISON } from './grade-calls.js';
+import { COMPARISON_SITUATIONS, LARGE_ZXIDS, MEMBERSHIP_COMPARISON, withoutLateEpoch } from './grade-calls.js';
 import { configuration, formatServers, server, sid } from './grade-configurations.js';
 import { MembershipUnderTest, outcomeOf } from './grade-membership.js';
 import { RECONFIGURATION_SEARCH, SEARCH_SITUATIONS } from './grade-search.js';
@@ -124,14 +125,6 @@ unit(
       ]),
       4,
     );
-    attempt.equal(createMembership(attempt, configuration(2, [0, 2])).designatedLeader(1, [[0, 0]]), 0);
-    // These IDs are the same as a `number`.
-    const tied = [2n ** 53n, 2n ** 53n + 1n].map((id, index) => ({ ...server(4 + index), id: serverId(id) }));
-    const { membership } = createMembership(attempt, new QuorumMaj(tied, 2n));
-    for (const followers of [tied, tied.toReversed()]) {
-      const successor = membership.designatedLeader(sid(1), new Map(followers.map(({ id }) => [id, zxid(9n)])));
-      attempt.equal(successor, tied[1]?.id, 'the successor if both new servers have the same zxid');
-    }
   },
 );
 
@@ -202,10 +195,10 @@ compared(
     gap: '25.6',
     name: 'random sequences of calls match the reference',
     invariant: MATCHES_CONTRACT,
-    points: 8,
+    points: 6,
     situations: COMPARISON_SITUATIONS,
   },
-  MEMBERSHIP_COMPARISON,
+  withSteps(MEMBERSHIP_COMPARISON, withoutLateEpoch),
 );
 
 explored(
@@ -243,4 +236,37 @@ budget(
     }
     return follower.store.saves / reconfigurations;
   },
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+unit(
+  {
+    gap: '25.5',
+    name: 'the successor can have the ID 0, or one beyond 53 bits',
+    invariant: LEADER_COMPLETENESS,
+    cornerCase:
+      'The ID 0n is falsy, so use `??` instead of `||`. Compare IDs as bigints, because a number is exact only up to 2^53.',
+  },
+  (attempt) => {
+    attempt.equal(createMembership(attempt, configuration(2, [0, 2])).designatedLeader(1, [[0, 0]]), 0);
+    // These IDs are the same as a `number`.
+    const tied = [2n ** 53n, 2n ** 53n + 1n].map((id, index) => ({ ...server(4 + index), id: serverId(id) }));
+    const { membership } = createMembership(attempt, new QuorumMaj(tied, 2n));
+    for (const followers of [tied, tied.toReversed()]) {
+      const successor = membership.designatedLeader(sid(1), new Map(followers.map(({ id }) => [id, zxid(9n)])));
+      attempt.equal(successor, tied[1]?.id, 'the successor if both new servers have the same zxid');
+    }
+  },
+);
+
+compared(
+  {
+    gap: '25.6',
+    name: 'random calls with zxids and versions beyond 53 bits',
+    invariant: MATCHES_CONTRACT,
+    situations: [LARGE_ZXIDS],
+    cornerCase: USE_BIGINTS,
+  },
+  MEMBERSHIP_COMPARISON,
 );

@@ -21,7 +21,7 @@ const GAPS = {
 const CALLS = Object.keys(GAPS) as (keyof typeof GAPS)[];
 
 /** Each configuration is the zxids that files may be named after. In the first, the names grow from one digit to two. */
-const ZXID_RANGES: readonly (readonly Zxid[])[] = [
+export const ZXID_RANGES: readonly (readonly Zxid[])[] = [
   [0n, 1n, 8n, 9n, 0xan, 0xfn, 0x10n, 0x11n, 0x20n].map((value) => zxid(value)),
   [0x7ffen, 0x7fffn].flatMap((epoch) => [1n, 2n, 3n, 9n].map((counter) => zxid((epoch << 48n) | counter))),
 ];

@@ -2,9 +2,9 @@
 import { sortSnapshotNames } from '#20-data-files/file-names.js';
 import { classifyLogs, classifySnapshots, findNewestValidSnapshots, planPurge, purge } from '#27-log-purging/purge.js';
 import { corruptSnapshot } from '#simulator/checkers/log-gap-check.js';
-import { budget, compared, simulated, unit } from '../runner/checks/checks.js';
+import { budget, compared, simulated, USE_BIGINTS, unit } from '../runner/checks/checks.js';
 import { registerAutopurgeChecks } from './grade-autopurge.js';
-import { PURGE_COMPARISON } from './grade-calls.js';
+import { PURGE_COMPARISON, ZXID_RANGES } from './grade-calls.js';
 import { formatDecisions, InMemoryDirs, log, snapshot } from './grade-dirs.js';
 import {
   BOUNDED_SIZE,
@@ -228,15 +228,16 @@ simulated(
   },
 );
 
+const { highEpoch, ...ORDINARY_SITUATIONS } = PURGE_SITUATIONS;
+
 compared(
   {
     gap: '27.5',
     name: 'matches the reference on random directory contents',
     invariant: MATCHES_CONTRACT,
-    points: 2,
-    situations: Object.values(PURGE_SITUATIONS),
+    situations: Object.values(ORDINARY_SITUATIONS),
   },
-  PURGE_COMPARISON,
+  { ...PURGE_COMPARISON, configurations: ZXID_RANGES.slice(0, 1) },
 );
 
 budget(
@@ -256,4 +257,17 @@ budget(
     attempt.equal(removed.length, 15, 'the number of deleted files');
     return dirs.read.length;
   },
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+compared(
+  {
+    gap: '27.3',
+    name: 'random directories with zxids beyond 53 bits',
+    invariant: MATCHES_CONTRACT,
+    situations: [highEpoch],
+    cornerCase: USE_BIGINTS,
+  },
+  PURGE_COMPARISON,
 );

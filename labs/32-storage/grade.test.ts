@@ -13,7 +13,7 @@ import {
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { corruptSnapshot } from '#simulator/checkers/log-gap-check.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { budget, compared, simulated, unit } from '../runner/checks/checks.js';
+import { budget, compared, simulated, USE_BIGINTS, unit } from '../runner/checks/checks.js';
 import { RECOVERY_COMPARISON, RECOVERY_SITUATIONS } from './grade-calls.js';
 import { StoredDataDir } from './grade-data-dir.js';
 import { at, FakeDataFiles, formatData, fuzzyData, SETTINGS, snapshot, txn } from './grade-files.js';
@@ -66,6 +66,7 @@ unit(
     const check = attempt.function('checkNoGap', checkNoGap);
     check(at(5), at(6), 'log.6');
     check(null, at(9), 'log.9');
+    check(at(6), at(5), 'log.5');
     const message = expectRecoveryError(attempt, () => check(at(6), at(9), 'log.9'));
     attempt.assert(
       message.includes('between 0x6 and 0x9'),
@@ -74,12 +75,6 @@ unit(
     );
     expectRecoveryError(attempt, () => check(at(6), at(0x2_0000_0008), 'log.200000008'));
     expectRecoveryError(attempt, () => check(at(6), at(0x1_0000_0000), 'log.100000000'));
-    attempt.record('the counter of a standalone server overflows');
-    check(at(0xffff_ffff), at(0x1_0000_0000), 'log.1');
-    check(at(0x1_0000_0000), at(0x1_0000_0001), 'log.1');
-    check(at(0x1_0000_0001), at(0x1_0000_0000), 'log.1');
-    expectRecoveryError(attempt, () => check(at(0xffff_fffe), at(0x1_0000_0000), 'log.1'));
-    expectRecoveryError(attempt, () => check(at(0xffff_ffff), at(0x2_0000_0000), 'log.1'));
   },
 );
 
@@ -126,9 +121,6 @@ unit(
     attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.20], 0x15)');
     const message = expectRecoveryError(attempt, () => checkLogCoversSkippedSnapshots(SETTINGS, skipped, at(0x15)));
     attempt.assert(message.includes('snapshot.20'), 'the error names the snapshot', message);
-    attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.7fff000000000002], 0x7fff000000000001)');
-    const late = [snapshot('snapshot.7fff000000000002')];
-    expectRecoveryError(attempt, () => checkLogCoversSkippedSnapshots(SETTINGS, late, at(0x7fff_0000_0000_0001n)));
   },
 );
 
@@ -167,7 +159,7 @@ simulated(
     gap: '32.3',
     name: 'every node survives power losses and corrupt snapshots',
     invariant: EXACT_STATE,
-    points: 3,
+    points: 2,
     seeds: 8,
   },
   async (attempt) => {
@@ -214,7 +206,7 @@ compared(
     gap: '32.3',
     name: 'matches the reference on random files and histories',
     invariant: MATCHES_CONTRACT,
-    points: 3,
+    points: 2,
     situations: RECOVERY_SITUATIONS,
   },
   RECOVERY_COMPARISON,
@@ -241,5 +233,40 @@ budget(
     attempt.record(`recover from ${dataDir.names.join(', ')}, up to zxid 0x3`);
     dataDir.recover(recover, [], [], { upTo: at(3) });
     return snapshotsLoaded + dataDir.snapshotsLoaded;
+  },
+);
+
+// ---------------------------------------------------------------------------------------------------- corner cases
+
+unit(
+  {
+    gap: '32.2',
+    name: 'the counter of a zxid may overflow into the next epoch',
+    invariant: NO_SILENT_LOSS,
+    cornerCase:
+      'A zxid that is exactly `last + 1n` is never a gap, even if its epoch differs. Any other zxid of a later epoch needs the counter 1.',
+  },
+  (attempt) => {
+    const check = attempt.function('checkNoGap', checkNoGap);
+    attempt.record('the counter of a standalone server overflows');
+    check(at(0xffff_ffff), at(0x1_0000_0000), 'log.1');
+    check(at(0x1_0000_0000), at(0x1_0000_0001), 'log.1');
+    check(at(0x1_0000_0001), at(0x1_0000_0000), 'log.1');
+    expectRecoveryError(attempt, () => check(at(0xffff_fffe), at(0x1_0000_0000), 'log.1'));
+    expectRecoveryError(attempt, () => check(at(0xffff_ffff), at(0x2_0000_0000), 'log.1'));
+  },
+);
+
+unit(
+  {
+    gap: '32.5',
+    name: 'a skipped snapshot is compared by all 64 bits of its zxid',
+    invariant: NO_SILENT_LOSS,
+    cornerCase: USE_BIGINTS,
+  },
+  (attempt) => {
+    attempt.record('checkLogCoversSkippedSnapshots(settings, [snapshot.7fff000000000002], 0x7fff000000000001)');
+    const late = [snapshot('snapshot.7fff000000000002')];
+    expectRecoveryError(attempt, () => checkLogCoversSkippedSnapshots(SETTINGS, late, at(0x7fff_0000_0000_0001n)));
   },
 );

@@ -1,7 +1,10 @@
 /** Tests early results and cancellation, in a copy of the project. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createReportContext } from '../commands/report-printer.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, type Workspace } from '../project.node.js';
+import { formatReport } from '../report/report.js';
+import { Theme } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import { grade } from './grade.node.js';
 import type { CheckResult, GradeResult } from './result.js';
@@ -49,6 +52,27 @@ test('aborting stops a hanging run and does not affect the next run', async () =
   await expect(run).rejects.toThrow('saved again');
   writeFileSync(workspace.learnerFile(lab), answer);
   expect((await grade(workspace, lab, { runner, slowChecks: [] })).layers.unit).toBe('passed');
+});
+
+test('a corner case runs last, blocks nothing, and is reported with its own hint', async () => {
+  const first = findLab(await loadLabs(), '01');
+  const reference = readFileSync(workspace.referenceFile(first), 'utf8');
+  writeFileSync(workspace.learnerFile(first), reference.replace('numChildren) | 0', 'numChildren)'));
+  const order: string[] = [];
+  const result = await grade(workspace, first, { seeds: [1], onCheck: ({ id }) => order.push(id) });
+  expect(order.filter((id) => !id.startsWith('b')).slice(-5)).toEqual(['s3', 'c1', 'u14', 'u15', 'c2']);
+  expect(result.layers).toMatchObject({ unit: 'passed', simulation: 'passed', comparison: 'passed', corner: 'failed' });
+  expect(result.layers.benchmark).not.toBe('not run');
+  const checks = result.checks.filter(({ layer }) => layer !== 'benchmark');
+  const theme = new Theme({ width: 200, hasColor: false, hasUnicode: true });
+  const report = formatReport({ ...result, checks }, createReportContext(first, { checks }), theme);
+  expect(report).toMatch(/── u14 .*Hint .*`\| 0`/s);
+});
+
+test('a corner case waits for the other checks', async () => {
+  writeFileSync(workspace.learnerFile(lab), answer.replace('    if (nowMs < this.nextBucketMs) return [];\n', ''));
+  const options = { runner, slowChecks: ['s7'], withBenchmark: false };
+  expect((await grade(workspace, lab, options)).layers).toMatchObject({ unit: 'failed', corner: 'not run' });
 });
 
 test('a lab without a benchmark reports the layer as none', async () => {
