@@ -21,6 +21,8 @@ export interface LabManifest {
   readonly isClientSide?: boolean;
   /** Only for the capstone. Its gaps are the phases of one program, and only group the graded checks. */
   readonly steps?: readonly BuildStep[];
+  /** The budgets that `--fsync-ms` runs, one for each workload. Without them, the lab rejects that flag. */
+  readonly fsyncChecks?: readonly string[];
   /** The scenarios of the site's player that run the file. The lab's editor offers them. */
   readonly simulations?: readonly string[];
   /** Directories below chapters/ whose files the checks read. */

@@ -29,7 +29,7 @@ import {
 } from '../grading/result.js';
 import { stepId } from '../manifest.js';
 import { Attempt, Mismatch } from './attempt.js';
-import { formatCost, formatCount, roundCost } from './budget.js';
+import { formatCost, formatCount, isBetter, roundCost } from './budget.js';
 import { Comparison, type ComparisonSpec } from './comparison.js';
 import { begin, currentTrace } from './current-attempt.js';
 import { host } from './host.js';
@@ -54,7 +54,7 @@ export type SimulatedOptions = CheckOptions & {
 /** `labs:verify` checks that the reference solution costs exactly `reference`. */
 export type BudgetOptions = CheckOptions & Omit<Cost, 'used'>;
 
-export type Measured = number | { readonly used: number; readonly timeline: Timeline };
+export type Measured = number | { readonly used: number; readonly timeline: Timeline; readonly note?: string };
 
 /** A check registered by a grade file. */
 export interface Check {
@@ -145,15 +145,21 @@ export function budget(
   measure: (attempt: SimulatedAttempt) => Measured | Promise<Measured>,
 ): void {
   const { gap, name, invariant, points, situations, ...terms } = options;
-  const { unit, limit, isMinimum } = terms;
+  const { unit, limit, isMinimum, isChallenge } = terms;
   register('budget', options, async () => {
     let details: CheckOutcome['details'] = {};
     const outcome = await runSimulation(BUDGET_SEED, async (attempt) => {
       const measured = await measure(attempt);
-      const { used, ...extras } = typeof measured === 'number' ? { used: measured } : measured;
+      const { used, note, ...extras } = typeof measured === 'number' ? { used: measured, note: undefined } : measured;
       const cost = { ...terms, used: roundCost(used) };
-      details = { cost, measured: formatCost(cost), ...extras };
-      if (isMinimum ? cost.used >= limit : cost.used <= limit) return;
+      const withNote = (figures: string): string => (note === undefined ? figures : `${figures};\n${note}`);
+      if (host().selection.fsyncMs !== undefined) {
+        // The target and the reference's figure hold only for the usual costs.
+        details = { points: 0, measured: withNote(`${unit}: ${formatCount(cost.used)}`), ...extras };
+        return;
+      }
+      details = { cost, measured: withNote(formatCost(cost)), ...extras };
+      if (isChallenge || !isBetter(cost, limit, cost.used)) return;
       const expected = `at ${isMinimum ? 'least' : 'most'} ${formatCount(limit)}`;
       throw new Mismatch(unit, undefined, expected, formatCount(cost.used));
     });

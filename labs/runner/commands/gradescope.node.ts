@@ -4,6 +4,7 @@ import { dirname, resolve } from 'node:path';
 import { formatChoice } from '../classroom/best-candidate.js';
 import { readSeeds } from '../classroom/seeds.node.js';
 import { findSubmission, type MissingSubmission } from '../classroom/submissions.node.js';
+import { rankedChecks } from '../grading/records.js';
 import type { CheckResult, GradeResult } from '../grading/result.js';
 import { topicName } from '../manifest.js';
 import { ensureDir, type Lab, projectWorkspace } from '../project.node.js';
@@ -46,16 +47,14 @@ function toGradescopeResults(lab: Lab, { result, file, passedOver }: GradedFile)
     max_score: result.of,
     output: [...formatChoice(file, passedOver), report].join('\n'),
     output_format: 'text',
-    tests: result.checks.map((check) => toGradescopeTest(check, result)),
+    tests: result.checks.filter(({ cost }) => !cost?.isChallenge).map((check) => toGradescopeTest(check, result)),
     ...(leaderboard.length > 0 && { leaderboard }),
   };
 }
 
-/** An answer is ranked even if it misses a target, but only if it is correct: incorrect code can be arbitrarily fast. */
 export function toLeaderboard({ checks, obstacle }: Pick<GradeResult, 'checks' | 'obstacle'>): object[] {
-  if (obstacle !== null || checks.some(({ state, cost }) => state !== 'passed' && cost === undefined)) return [];
-  return checks.flatMap(({ cost }) =>
-    cost?.leaderboard ? [{ name: cost.leaderboard, value: cost.used, order: cost.isMinimum ? 'desc' : 'asc' }] : [],
+  return (obstacle === null ? rankedChecks(checks) : []).flatMap(({ cost }) =>
+    cost.leaderboard ? [{ name: cost.leaderboard, value: cost.used, order: cost.isMinimum ? 'desc' : 'asc' }] : [],
   );
 }
 

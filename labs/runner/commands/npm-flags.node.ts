@@ -22,6 +22,7 @@ const FLAG_VALUES: Readonly<Record<string, { readonly pattern: RegExp; readonly 
   vs: { pattern: /^(?:apache|none)$/, example: 'apache' },
   rounds: { pattern: /^\d+$/, example: '5' },
   seconds: { pattern: /^[\d.]+$/, example: '5' },
+  'fsync-ms': { pattern: /^[\d.]+$/, example: '0.1' },
   out: { pattern: /[./\\]/, example: 'DIR' },
   port: { pattern: /^\d+$/, example: '9230' },
 };
@@ -50,6 +51,7 @@ const LAB_FLAGS = new Set([
   'rounds',
   'seconds',
   'profile',
+  'fsync-ms',
 ]);
 
 /**

@@ -40,6 +40,7 @@ export const COMMAND_FLAGS = [
   'profile',
   'uncapped',
   'port',
+  'fsync-ms',
 ];
 
 const UNCAPPED = ['--uncapped', 'do not cap an unsafe answer at half of the points'] as const;
@@ -123,6 +124,7 @@ export function createProgram(labs: readonly Lab[]): Command {
     .option('--seed <number>', 'with --check: replay the simulated run with this seed', parseSeed)
     .option('--all', 'continue after a layer fails')
     .option(...UNCAPPED)
+    .option('--fsync-ms <ms>', 'lab 7: measure with this cost of an fsync, without a grade', numberBetween(0.01, 100))
     .option('--whole', 'with --check: show the whole run, however long')
     .option('--with <labs>', 'also use your files from these labs, such as 04,09', parseLabs)
     .option('--json', 'print the result as JSON')

@@ -26,6 +26,7 @@ export interface ReportFlags {
   readonly check?: readonly string[];
   readonly whole?: boolean;
   readonly ascii?: boolean;
+  readonly fsyncMs?: number;
 }
 
 export class ReportPrinter {
@@ -76,7 +77,8 @@ export class ReportPrinter {
 
   /** Skips the part that was already printed. */
   private print(format: typeof formatReport, result: GradeResult): void {
-    const context = { ...createReportContext(this.lab, result), showsFullRun: this.flags.whole ?? false };
+    const { whole = false, fsyncMs } = this.flags;
+    const context = { ...createReportContext(this.lab, result), showsFullRun: whole, fsyncMs };
     const isReplay = format === formatReport && result.state === 'partial run';
     const output = format(
       result,
@@ -119,6 +121,7 @@ export function createReportContext(lab: Lab, result: Pick<GradeResult, 'checks'
     hasDemo: hasDemo(lab),
     hasBench: number in SERVE_PLANS || manifest.isClientSide === true,
     steps: manifest.steps?.map((step) => ({ ...step, page: `labs/${lab.folder}/steps/${step.page}` })),
+    bests: readProgress(projectWorkspace, lab).bests,
     gapTitles: new Map(manifest.gaps.map(({ id, title }) => [id, title])),
     hints: {
       shown: gap === undefined ? 0 : (readProgress(projectWorkspace, lab).hints[gap] ?? 0),

@@ -27,6 +27,9 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
   if (flags.seed !== undefined && flags.check === undefined) {
     throw new LabError('--seed requires --check. Example: npm run lab 11 -- --check s1 --seed 7');
   }
+  if (flags.fsyncMs !== undefined && lab.manifest.fsyncChecks === undefined) {
+    throw new LabError('Only lab 7 has a cost model for --fsync-ms. Example: npm run lab 7 -- --fsync-ms 0.1');
+  }
   const isNew = ensureLearnerFile(projectWorkspace, lab);
   if (isNew && !flags.json && hasProblemDemo(lab)) await runProblemDemo(lab, flags);
   const stepBefore = currentStep(projectWorkspace, lab) ?? 1;
@@ -37,6 +40,8 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
     );
   } else {
     process.stdout.write(`\n${formatFooter(lab, isNew, terminalTheme(flags))}`);
+    if (flags.fsyncMs !== undefined)
+      console.log(`An experiment with an fsync of ${flags.fsyncMs} ms: no target applies, and nothing is recorded.`);
     const isFirstStepDone =
       stepBefore === 1 && (currentStep(projectWorkspace, lab) ?? 1) > 1 && result.state === 'failed';
     if (isFirstStepDone || (result.state === 'passed' && hasDemo(lab))) await runDemo(lab, flags);
@@ -144,7 +149,8 @@ async function gradeOnce(
   const printer = flags.json ? null : new ReportPrinter(lab, flags, progress);
   const options: GradeOptions = {
     otherLabs: flags.with ?? [],
-    only: flags.check ?? null,
+    only: flags.check ?? (flags.fsyncMs === undefined ? null : (lab.manifest.fsyncChecks ?? null)),
+    fsyncMs: flags.fsyncMs,
     seeds: flags.seed === undefined ? null : [flags.seed],
     isReplay: flags.check !== undefined,
     keepGoing: flags.all ?? false,
@@ -161,6 +167,7 @@ async function gradeOnce(
     const versions = versionsOf(projectWorkspace, lab);
     const result = await grade(projectWorkspace, lab, options);
     printer?.printFinal(result);
+    if (flags.fsyncMs !== undefined) return result;
     // With other labs' files, a failure may be theirs.
     recordResult(projectWorkspace, lab, result, flags.with && result.state !== 'passed' ? null : versions);
     return result;

@@ -40,6 +40,8 @@ export interface GradeOptions {
   readonly isRecorded?: boolean;
   /** Continue after a layer fails. */
   readonly keepGoing?: boolean;
+  /** As in `CheckSelection`. */
+  readonly fsyncMs?: number | undefined;
   /** Do not cap the points of an unsafe answer. */
   readonly isUncapped?: boolean | undefined;
   /** False skips the benchmark, which is slow and sensitive to machine load. */
@@ -154,6 +156,7 @@ class Grader {
       isReplay,
       isRecorded,
       keepGoing,
+      fsyncMs: this.options.fsyncMs,
       onSimulation,
       ...(onCheck ? { onCheck } : {}),
     };

@@ -69,7 +69,9 @@ export interface Cost {
   readonly limit: number;
   /** Whether more is better, so that `limit` is the least that passes. */
   readonly isMinimum?: true;
-  /** The figure that no answer can beat. */
+  /** Whether the check passes even if it misses `limit`, as the reference does. It has no points. */
+  readonly isChallenge?: true;
+  /** The figure that no answer can beat. A personal best is kept for a budget that has one. */
   readonly ideal?: number;
   /** The name of the figure's column on Gradescope's leaderboard, if it has one. */
   readonly leaderboard?: string;

@@ -3,8 +3,9 @@
  * expected and actual results, a sequence diagram, and the command to reproduce it.
  */
 
-import { formatCount } from '../checks/budget.js';
+import { formatCount, isMissedChallenge } from '../checks/budget.js';
 import { describeViolations } from '../grading/cap.js';
+import { type Bests, describeRecords } from '../grading/records.js';
 import {
   type CheckResult,
   type Failure,
@@ -47,6 +48,10 @@ export interface ReportContext {
   readonly gapTitles: ReadonlyMap<string, string>;
   /** The hints for the gap that failed first. */
   readonly hints: { readonly shown: number; readonly total: number; readonly topic?: 'gap' | 'step' };
+  /** The learner's, before this run. */
+  readonly bests?: Bests | undefined;
+  /** The cost of an fsync in an experiment. */
+  readonly fsyncMs?: number | undefined;
   /** Omits the next steps, because the reader is not working on this lab. */
   readonly isDemonstration?: boolean;
   /** Shows a requested run in full, however long it is. */
@@ -61,6 +66,7 @@ export function formatReport(result: GradeResult, context: ReportContext, theme:
     heading(context, theme),
     '',
     ...formatTable(result, theme),
+    ...formatRecords(result, context, theme),
     ...(result.state === 'partial run' ? [] : ['', ...formatVerdict(result, context, theme)]),
     ...formatViolations(result, theme),
     ...formatProblem(result, context, theme),
@@ -146,7 +152,8 @@ function formatLayer(layer: Layer, result: GradeResult, theme: Theme): string[] 
     return [layer === 'types' ? heading : `${heading}${theme.dim('not run yet')}`];
   }
   const sum = (results: readonly CheckResult[]): number => results.reduce((total, { points }) => total + points, 0);
-  const score = formatLayerScore(sum(checks.filter((check) => check.state === 'passed')), sum(checks));
+  const earned = sum(checks.filter((check) => check.state === 'passed'));
+  const score = layer === 'budget' && sum(checks) === 0 ? 'no points' : formatLayerScore(earned, sum(checks));
   const isExpanded = state !== 'passed' || checks.some(({ measured }) => measured !== undefined) || isPartial;
   return [`${heading}${score}`, ...(isExpanded ? checks.flatMap((check) => formatCheck(check, theme)) : [])];
 }
@@ -159,7 +166,7 @@ function formatCheck(check: CheckResult, theme: Theme): string[] {
     failed: theme.bad(symbols.failed),
     unwritten: theme.warn(symbols.open),
     'not run': theme.dim(symbols.open),
-  }[state];
+  }[isMissedChallenge(check) ? 'not run' : state];
   const score = points === 0 ? '' : `${state === 'passed' ? points : 0}/${points}`;
   const left = `      ${symbol} ${theme.dim(id.padEnd(3))} ${gap}  `;
   const availableWidth = terminal.width - 6 - symbols.open.length - 8 - gap.length - score.length - 1;
@@ -170,6 +177,12 @@ function formatCheck(check: CheckResult, theme: Theme): string[] {
 }
 
 // ------------------------------------------------------------------------------------------------ verdict
+
+function formatRecords(result: GradeResult, context: ReportContext, theme: Theme): string[] {
+  if (context.isDemonstration || result.state === 'partial run' || result.obstacle !== null) return [];
+  const lines = describeRecords(context.bests ?? {}, result.checks);
+  return lines.length === 0 ? [] : ['', ...formatLabeled('Records', lines, theme)];
+}
 
 function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme): string[] {
   const sum = `${result.points} of ${result.of} points`;
@@ -335,11 +348,12 @@ export function formatNextSteps(
   const minimal = formatMinimalCase(minimalCase(result, check), theme);
   if (context.isDemonstration) return minimal;
   const command = `npm run lab ${context.number}`;
+  const fsyncFlag = context.fsyncMs === undefined ? '' : ` --fsync-ms ${context.fsyncMs}`;
   const stepFlag = failure.stopTicks === undefined ? '' : '   (to stop at a step, add -- --step N)';
   return [
     ...minimal,
     '',
-    ...formatLabeled('Reproduce', [formatReplayCommand(context.number, check)], theme),
+    ...formatLabeled('Reproduce', [`${formatReplayCommand(context.number, check)}${fsyncFlag}`], theme),
     ...(failure.isPlayable ? formatLabeled('Watch it', [`${command} view`], theme) : []),
     ...(check.layer === 'benchmark' ? [] : formatLabeled('Debug it', [`${command} debug${stepFlag}`], theme)),
     ...(check.cornerCase ? formatLabeled('Hint', [check.cornerCase], theme) : formatHints(context, theme)),
@@ -383,7 +397,7 @@ function formatPassingCheck(check: CheckResult, trace: Trace, context: ReportCon
     ...formatTimeline(check, theme),
     ...formatReached(check, theme),
     '',
-    `  ${theme.good('The check passes.')}`,
+    `  ${isMissedChallenge(check) ? 'The challenge is still open. It has no points.' : theme.good('The check passes.')}`,
   ];
 }
 

@@ -194,6 +194,7 @@ export class CheckRunner {
       isReplay,
       isRecorded,
       keepGoing,
+      fsyncMs: options.fsyncMs,
       mutants,
       isTrusted: this.options.isTrusted ?? false,
     };

@@ -36,6 +36,8 @@ export interface CheckSelection {
   readonly isRecorded: boolean;
   /** Run the simulated checks even if unit checks fail. */
   readonly keepGoing: boolean;
+  /** In an experiment: the cost of an fsync in the budgets, which then only measure. */
+  readonly fsyncMs?: number | undefined;
 }
 
 export const ALL_CHECKS: CheckSelection = {

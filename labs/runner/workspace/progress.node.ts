@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withSafetyCap } from '../grading/cap.js';
+import { type Bests, withNewBests } from '../grading/records.js';
 import { firstFailure, type GradeResult, hasFailure, publicSeedOf, suspectedGap } from '../grading/result.js';
 import { stepNumberOf } from '../manifest.js';
 import { ensureDir, type Lab, PROGRESS_DIR, readText, type Workspace } from '../project.node.js';
@@ -25,6 +26,7 @@ export interface Progress {
   readonly failedRun?: { readonly check: string; readonly seed: number | null } | undefined;
   /** How many hints were shown, by gap. */
   readonly hints: Readonly<Record<string, number>>;
+  readonly bests?: Bests;
 }
 
 /** The fingerprints of a learner's file and of its checks. An unknown one is empty. */
@@ -80,6 +82,7 @@ export function recordResult(workspace: Workspace, lab: Lab, result: GradeResult
     ...(failed && { failedRun: { check: failed.id, seed: publicSeedOf(failed) } }),
     lastGrade: (versions && gradeAfter(lastGrade, result, versions)) ?? lastGrade,
     points: isFullRun ? Math.max(previous.points, result.points) : previous.points,
+    ...(isFullRun && result.obstacle === null && { bests: withNewBests(previous.bests ?? {}, result.checks) }),
     hasPassed: previous.hasPassed || result.state === 'passed',
     // A passing partial run does not prove that the previous failure is fixed.
     gap: isFullRun ? gap : (gap ?? previous.gap),

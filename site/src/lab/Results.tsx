@@ -1,7 +1,9 @@
 import Link from '@docusaurus/Link';
 import clsx from 'clsx';
-import type { ReactNode } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
+import { isMissedChallenge } from '../../../labs/runner/checks/budget';
 import { capOf, describeViolations } from '../../../labs/runner/grading/cap';
+import { type Bests, describeRecords, withNewBests } from '../../../labs/runner/grading/records';
 import { type CheckResult, firstFailure, LAYERS, publicSeedOf } from '../../../labs/runner/grading/result';
 import { stepNumberOf, topicName } from '../../../labs/runner/manifest';
 import { formatLayerScore, LAYER_LABELS } from '../../../labs/runner/report/outline';
@@ -26,9 +28,12 @@ interface Props {
   readonly onShowLine: (line: number) => void;
   readonly onRun: (selection: Partial<CheckSelection>) => void;
   readonly onWatch: (request: WatchRequest) => void;
+  readonly bests: Bests;
+  readonly onSave: (change: { readonly bests: Bests }) => void;
 }
 
-const SYMBOLS: Readonly<Record<CheckResult['state'], string>> = {
+const SYMBOLS: Readonly<Record<CheckResult['state'] | 'not met', string>> = {
+  'not met': '○',
   passed: '✓',
   failed: '✕',
   unwritten: '○',
@@ -48,7 +53,16 @@ const doChecksPass = ({ state, checks, strayErrors }: Grading): boolean =>
   state === 'finished' && checks.length > 0 && checks.every(hasPassed) && strayErrors.length === 0;
 
 /** The verdict, the first failure, and the result of every check. */
-export default function Results({ lab, grading, isStale, onShowLine, onRun, onWatch }: Props): ReactNode {
+export default function Results({
+  lab,
+  grading,
+  isStale,
+  onShowLine,
+  onRun,
+  onWatch,
+  bests,
+  onSave,
+}: Props): ReactNode {
   const { checks, state, loadFailure, strayErrors, types } = grading;
   const isPass = doChecksPass(grading) && types.state === 'passed';
   const watch = (check: CheckResult): void =>
@@ -70,6 +84,9 @@ export default function Results({ lab, grading, isStale, onShowLine, onRun, onWa
       )}
       {isStale && <p className={styles.note}>The file has changed since this run.</p>}
       {isPass && <NextSteps lab={lab} points={sumPoints(checks)} />}
+      {state === 'finished' && types.state === 'passed' && !grading.isPartial && strayErrors.length === 0 && (
+        <Records grading={grading} bests={bests} onSave={onSave} />
+      )}
       {isPass && lab.folder.startsWith('00') && SUGGESTIONS}
       {step !== null && <StepLadder lab={lab} current={step} />}
       {reported?.layer !== 'step' && <Violations lab={lab} grading={grading} />}
@@ -129,6 +146,22 @@ function describeProgress(grading: Grading): string {
   return `${checks.filter(hasPassed).length} of ${checks.length} checks pass.`;
 }
 
+/** Mounted when a run ends, so it compares with the bests before that run. */
+function Records({ grading: { checks }, bests, onSave }: Pick<Props, 'grading' | 'bests' | 'onSave'>): ReactNode {
+  const [previous] = useState(bests);
+  useEffect(() => onSave({ bests: withNewBests(previous, checks) }), [previous, checks, onSave]);
+  const lines = describeRecords(previous, checks);
+  return (
+    lines.length > 0 && (
+      <ul aria-label="Records">
+        {lines.map((line) => (
+          <li key={line}>{line}</li>
+        ))}
+      </ul>
+    )
+  );
+}
+
 function Violations({ lab, grading }: Pick<Props, 'lab' | 'grading'>): ReactNode {
   const violations = describeViolations(grading);
   if (violations.length === 0) return null;
@@ -180,7 +213,7 @@ function Layer({ label, checks, onWatch }: LayerProps): ReactNode {
       <ul>
         {checks.map((check) => (
           <li key={check.id} data-check={check.id} data-state={check.state}>
-            <Mark state={check.state} />
+            <Mark state={isMissedChallenge(check) ? 'not met' : check.state} />
             <div>
               <span className={styles.note}>
                 {check.id}, {topicName(check.gap)}:
@@ -205,7 +238,7 @@ function Layer({ label, checks, onWatch }: LayerProps): ReactNode {
   );
 }
 
-function Mark({ state }: Pick<CheckResult, 'state'>): ReactNode {
+function Mark({ state }: { readonly state: keyof typeof SYMBOLS }): ReactNode {
   return (
     <b className={clsx(styles.mark, state === 'passed' && styles.good, state === 'failed' && styles.bad)}>
       <span aria-hidden="true">{SYMBOLS[state]}</span>

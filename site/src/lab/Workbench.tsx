@@ -74,6 +74,8 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
               onShowLine={showLine}
               onRun={(selection) => void start(source, selection)}
               onWatch={setWatched}
+              bests={work.bests}
+              onSave={update}
             />
           )}
           <Gaps

@@ -1,5 +1,6 @@
-/** Keeps a reader's file and the hints that they have seen in the browser's local storage. */
+/** Keeps a reader's file, their personal bests and the hints that they have seen in the browser's local storage. */
 import { useCallback, useEffect, useRef, useState } from 'react';
+import type { Bests } from '../../../labs/runner/grading/records';
 import type { LabData } from '../../plugins/lab-editor';
 import { migrateInWorker } from './migration/migrate-in-worker';
 
@@ -12,6 +13,7 @@ export interface Work {
   readonly original: string | null;
   /** The number of hints shown, by gap. */
   readonly hints: Readonly<Record<string, number>>;
+  readonly bests: Bests;
 }
 
 export interface SavedWork {
@@ -71,9 +73,10 @@ function read(key: string, lab: LabData): Work {
     const stored = JSON.parse(localStorage.getItem(key) ?? '{}');
     const source = stringOrNull(stored.source);
     const namesVersion = source === null ? lab.namesVersion : stringOrNull(stored.namesVersion);
-    return { source, namesVersion, original: stringOrNull(stored.original), hints: { ...stored.hints } };
+    const original = stringOrNull(stored.original);
+    return { source, namesVersion, original, hints: { ...stored.hints }, bests: { ...stored.bests } };
   } catch {
-    return { source: null, namesVersion: lab.namesVersion, original: null, hints: {} };
+    return { source: null, namesVersion: lab.namesVersion, original: null, hints: {}, bests: {} };
   }
 }
 
