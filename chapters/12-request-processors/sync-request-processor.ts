@@ -5,7 +5,7 @@
  *
  * Invariant: requests are passed on in zxid order, and only after their transactions are durable.
  *
- * A server runs the subclass `TunedSyncProcessor`, which may postpone a flush.
+ * A server wraps it in a `TunedSyncProcessor`, which may postpone a flush.
  *
  * @apache server.SyncRequestProcessor
  */
@@ -35,17 +35,17 @@ export interface SyncDependencies<R> {
 
 export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   private readonly dependencies: SyncDependencies<R>;
-  protected readonly settings: BatchLimit;
+  private readonly settings: BatchLimit;
   private readonly log: DurableLog;
   private readonly next: RequestProcessor<R>;
 
   /** The requests that wait for the next batch. */
-  protected queued: R[] = [];
+  private queued: R[] = [];
   /** Whether a call of `flush` is pending. */
-  protected isScheduled = false;
+  private isScheduled = false;
   /** When the flush that is in flight began; null when there is none. */
   private flushStartMs: number | null = null;
-  protected isStopped = false;
+  private isStopped = false;
 
   constructor(dependencies: SyncDependencies<R>, settings: BatchLimit, log: DurableLog, next: RequestProcessor<R>) {
     this.dependencies = dependencies;
@@ -76,14 +76,14 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
    *
    * @lab 07.3
    */
-  protected scheduleFlush(): void {
+  private scheduleFlush(): void {
     if (this.isScheduled || this.flushStartMs !== null) return;
     this.isScheduled = true;
     this.dependencies.clock.atEndOfTurn(() => this.flush());
   }
 
   /** Starts the fsync that `scheduleFlush` has asked for. */
-  protected flush(): void {
+  private flush(): void {
     this.isScheduled = false;
     if (!this.isStopped) this.flushAsync();
   }
@@ -102,7 +102,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
    *
    * @lab 07.4
    */
-  protected onFlushed(batch: readonly R[]): void {
+  private onFlushed(batch: readonly R[]): void {
     this.flushStartMs = null;
     if (this.isStopped) return;
     this.startNextFlush();
@@ -110,7 +110,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   }
 
   /** The requests that arrived during an fsync have waited long enough, so their flush is not scheduled. */
-  protected startNextFlush(): void {
+  private startNextFlush(): void {
     if (this.queued.length > 0) this.flushAsync();
   }
 
@@ -119,7 +119,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
    *
    * @lab 07.1
    */
-  protected appendNextBatch(): R[] {
+  private appendNextBatch(): R[] {
     const { maxBatchSize } = this.settings;
     const fitsInBatch = maxBatchSize === 0 || this.queued.length <= maxBatchSize;
     const batch = fitsInBatch ? this.queued : this.queued.slice(0, maxBatchSize);
@@ -133,7 +133,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
    *
    * @lab 07.2
    */
-  protected forwardBatch(batch: readonly R[]): void {
+  private forwardBatch(batch: readonly R[]): void {
     try {
       for (const request of batch) this.next.process(request);
       this.dependencies.onBatchDone();
@@ -142,7 +142,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     }
   }
 
-  protected fail(error: unknown): void {
+  private fail(error: unknown): void {
     if (this.isStopped) return;
     this.stop();
     this.dependencies.onFailure(error);

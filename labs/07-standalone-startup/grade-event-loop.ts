@@ -21,6 +21,12 @@ interface Task {
 
 export class EventLoop implements Clock {
   nowUs = 0;
+  /** How far the wall clock has been set forward. */
+  wallOffsetMs = 0;
+  /** How many tasks have begun. */
+  taskCount = 0;
+  /** When the server last set a timer. */
+  lastTimerUs = 0;
   /** In order of time. */
   private readonly tasks: Task[] = [];
   private readonly endOfTurn: Task[] = [];
@@ -31,10 +37,11 @@ export class EventLoop implements Clock {
   }
 
   wallMs(): number {
-    return Math.floor(this.monotonicMs());
+    return Math.floor(this.monotonicMs()) + this.wallOffsetMs;
   }
 
   schedule(delayMs: number, run: () => void): Timer {
+    this.lastTimerUs = this.nowUs;
     return this.at(this.nowUs + Math.max(COSTS_US.shortestTimer, Math.ceil(delayMs * 1000) || 0), run);
   }
 
@@ -53,25 +60,34 @@ export class EventLoop implements Clock {
     };
   }
 
-  /** Returns when `isDone` holds after a turn, or nothing is left to run. */
-  run(isDone: () => boolean): Promise<void> {
-    return this.simulation.settle(this.runTurns(isDone));
+  /**
+   * Returns when `afterTurn` returns true, or nothing is left to run.
+   * @param afterTurn is told whether a callback of `atEndOfTurn` kept the loop from sleeping before that turn
+   */
+  run(afterTurn: (wasKeptAwake: boolean) => boolean): Promise<void> {
+    return this.simulation.settle(this.runTurns(afterTurn));
   }
 
-  private async runTurns(isDone: () => boolean): Promise<void> {
+  private async runTurns(afterTurn: (wasKeptAwake: boolean) => boolean): Promise<void> {
     const { tasks, endOfTurn } = this;
     for (;;) {
       const next = endOfTurn[0] ?? tasks[0];
-      if (next === undefined || isDone()) return;
+      if (next === undefined) return;
+      const wasKeptAwake = endOfTurn.length > 0;
       this.nowUs = Math.max(this.nowUs, next.atUs) + COSTS_US.turn;
       await this.runEach(tasks.splice(0, tasks.findLastIndex(({ atUs }) => atUs <= this.nowUs) + 1));
       await this.runEach(endOfTurn.splice(0));
+      if (afterTurn(wasKeptAwake)) return;
     }
   }
 
   /** Each task is an event of the simulation, so its promise callbacks run before the next task, and it cannot use real timers. */
   private async runEach(tasks: readonly Task[]): Promise<void> {
-    for (const task of tasks) this.simulation.schedule(0, () => task.run());
+    for (const task of tasks)
+      this.simulation.schedule(0, () => {
+        this.taskCount++;
+        task.run();
+      });
     await new Promise<void>((resolve) => this.simulation.schedule(0, resolve));
   }
 }

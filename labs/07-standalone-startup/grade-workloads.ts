@@ -2,6 +2,7 @@
 import { Fifo } from '#runtime/fifo.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { formatCount } from '../runner/checks/budget.js';
+import { host } from '../runner/checks/host.js';
 import { FULL_LEVEL, type Timeline } from '../runner/grading/result.js';
 import { COSTS_US } from './grade-event-loop.js';
 import { MAX_BATCH_SIZE, ModelServer } from './grade-server.js';
@@ -14,6 +15,8 @@ export interface Workload {
   readonly rounds: number;
   /** The clients start one after another within this time. */
   readonly rampUpMs: number;
+  /** Runs the processor as a member of an ensemble does: without `append`, and with a `maxBatchSize` of 0. */
+  readonly isMember?: boolean;
 }
 
 export interface Figures {
@@ -64,20 +67,25 @@ class Run {
   /** The writes that are applied, but whose replies are not written to the socket yet. */
   private readonly replies = new Map<Client, Write[]>();
   private readonly latenciesUs: number[] = [];
-  private readonly spans: Record<'disk' | 'server' | 'network' | 'queue', Span[]> = {
+  private readonly spans: Record<'disk' | 'server' | 'network' | 'queue' | 'polling', Span[]> = {
     disk: [],
     server: [],
     network: [],
     queue: [],
+    polling: [],
   };
   private socketWrites = 0;
   private endUs = 0;
 
   constructor(attempt: Attempt, workload: Workload) {
     this.workload = workload;
+    const { fsyncMs = COSTS_US.fsync / 1000 } = host().selection;
     this.server = new ModelServer(attempt, {
       isSilent: true,
-      onFsync: (count) => this.onFsync(count),
+      ...(workload.isMember && { isMember: true, maxBatchSize: 0 }),
+      fsyncUs: () => Math.round(fsyncMs * 1000),
+      onFsync: (count, durationUs) => this.onFsync(count, durationUs),
+      onEmptyTurn: () => this.addSpan('polling', COSTS_US.turn),
       onApply: (write) => this.onApply(this.writes[write - 1] as Write),
       onBatchDone: () => this.writeReplies(),
     });
@@ -92,7 +100,9 @@ class Run {
     const total = clients * depth * rounds;
     await this.server.run(total);
     const p99Us = this.latenciesUs.sort((a, b) => a - b)[Math.ceil(total * 0.99) - 1] as number;
-    const figures = { writesPerSecond: Math.round((total * 1e6) / this.endUs), p99Ms: p99Us / 1000 };
+    // A server with reads to serve has no processor time to spare, so it has to make up for the time that polling takes.
+    const chargedUs = this.endUs + durationOf(this.spans.polling.filter(([fromUs]) => fromUs < this.endUs));
+    const figures = { writesPerSecond: Math.round((total * 1e6) / chargedUs), p99Ms: p99Us / 1000 };
     return { ...figures, timeline: this.timeline(figures) };
   }
 
@@ -116,15 +126,15 @@ class Run {
     }
   }
 
-  private onFsync(count: number): void {
+  private onFsync(count: number, durationUs: number): void {
     const { disk, queue } = this.spans;
     const { nowUs } = this.server.loop;
-    disk.push([nowUs, nowUs + COSTS_US.fsync]);
+    disk.push([nowUs, nowUs + durationUs]);
     for (const { queuedUs } of this.writes.slice(queue.length, queue.length + count)) queue.push([queuedUs, nowUs]);
   }
 
   private onApply(write: Write): void {
-    this.spend('server', COSTS_US.apply);
+    this.addSpan('server', COSTS_US.apply);
     const replies = this.replies.get(write.client) ?? [];
     replies.push(write);
     this.replies.set(write.client, replies);
@@ -142,14 +152,19 @@ class Run {
   }
 
   private spend(lane: 'server' | 'network', durationUs: number): void {
-    const { loop } = this.server;
-    this.spans[lane].push([loop.nowUs, loop.nowUs + durationUs]);
-    loop.nowUs += durationUs;
+    this.server.loop.nowUs += durationUs;
+    this.addSpan(lane, durationUs);
+  }
+
+  /** For work that has just ended. */
+  private addSpan(lane: 'server' | 'network' | 'polling', durationUs: number): void {
+    const { nowUs } = this.server.loop;
+    this.spans[lane].push([nowUs - durationUs, nowUs]);
   }
 
   /** The lanes show the middle of the run, and their notes describe all of it. */
   private timeline({ writesPerSecond, p99Ms }: Figures): Timeline {
-    const { disk, server, network, queue } = this.spans;
+    const { disk, server, network, queue, polling } = this.spans;
     const windowUs = TIMELINE_SLOTS * SLOT_US;
     const startUs = Math.max(0, Math.round((this.endUs - windowUs) / 2));
     const total = this.writes.length;
@@ -166,6 +181,15 @@ class Run {
         lane('queue', queue, `a write waits ${format(durationOf(queue) / total / 1000)} ms for its fsync to start`),
         lane('requests', server, `${busy(server)} preparing and applying`),
         lane('network', network, `${busy(network)}; replies per message: ${format(total / this.socketWrites)}`),
+        ...(polling.length > 0
+          ? [
+              lane(
+                'polling',
+                polling,
+                `${busy(polling)} with ${formatCount(polling.length)} empty turns, which count twice`,
+              ),
+            ]
+          : []),
       ],
     };
   }

@@ -1,9 +1,10 @@
 /** The checks of lab 7. The starter is correct, so only the budgets have points. */
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { roundCost } from '../runner/checks/budget.js';
+import { formatCount, roundCost } from '../runner/checks/budget.js';
 import { type BudgetOptions, budget, simulated, unit } from '../runner/checks/checks.js';
 import { oneOf } from '../runner/checks/comparison.js';
+import { host } from '../runner/checks/host.js';
 import { reach } from '../runner/checks/situations.js';
 import { writeThroughCrashes } from './grade-crashes.js';
 import { ModelServer, type ServerOptions } from './grade-server.js';
@@ -12,7 +13,9 @@ import { limitsOf, measure, type Workload } from './grade-workloads.js';
 const DURABLE = 'Each write is passed on once, in order, and only after an fsync has made it durable.';
 const ANSWERED = 'Every write is answered, whenever it arrives.';
 const BOUNDED = 'A batch has at least one write, and at most maxBatchSize.';
-const STOPS = 'After a stop or a failure, no fsync begins and no write is passed on. A failure is reported once.';
+const STOPS =
+  'After a stop or a failure, nothing is appended, fsynced or passed on. Only the first failure before a stop is reported.';
+const STALLS = 'flushElapsedMs() is the age of the fsync in flight. A server uses it to detect a stalled disk.';
 
 // ------------------------------------------------------------------------------------------- unit checks
 
@@ -55,23 +58,28 @@ unit(
 );
 
 unit({ gap: '07.2', name: 'an error of the next processor stops the batch', invariant: STOPS, points: 0 }, (attempt) =>
-  expectFailure(attempt, { failingApply: 2 }),
+  runBursts(new ModelServer(attempt, { failingApply: 2 }), [3, 1]),
 );
 
 unit({ gap: '07.4', name: 'a failed fsync is never acknowledged', invariant: STOPS, points: 0 }, (attempt) =>
-  expectFailure(attempt, { failingFsync: 1 }),
+  runBursts(new ModelServer(attempt, { failingFsync: 1 }), [3, 1]),
 );
 
-/** The bursts are 1.5 ms apart, so the second arrives during the first one's fsync. */
-function runBursts(server: ModelServer, counts: readonly number[]): Promise<void> {
-  for (const [index, count] of counts.entries()) server.receiveAt(index * 1.5, count);
-  return server.run(counts.reduce((sum, count) => sum + count));
-}
+unit({ gap: '07.4', name: 'a stalled fsync shows in flushElapsedMs', invariant: STALLS, points: 0 }, (attempt) => {
+  attempt.record('the second fsync takes 12 seconds, during which the wall clock is set back');
+  const durationsUs = [2000, 12e6];
+  const server = new ModelServer(attempt, { fsyncUs: () => durationsUs.shift() ?? 2000, patienceUs: 13e6 });
+  server.loop.at(6e6, () => {
+    server.loop.wallOffsetMs = -3_600_000;
+  });
+  server.receiveAt(11_000);
+  return runBursts(server, [1, 1]);
+});
 
-async function expectFailure(attempt: Attempt, options: ServerOptions): Promise<void> {
-  const server = new ModelServer(attempt, options);
-  await runBursts(server, [3, 1]);
-  attempt.equal(server.failures.length, 1, 'the number of calls of onFailure');
+/** By default, the second burst arrives during the first one's fsync. */
+function runBursts(server: ModelServer, counts: readonly number[], intervalMs = 1.5): Promise<void> {
+  for (const [index, count] of counts.entries()) server.receiveAt(index * intervalMs, count);
+  return server.run(counts.reduce((sum, count) => sum + count));
 }
 
 // --------------------------------------------------------------------------------------- simulated checks
@@ -88,7 +96,7 @@ const BACKLOG = 'more than 1,000 writes are queued';
 simulated(
   {
     gap: '07.4',
-    name: 'random arrivals, also with the subclass and in an ensemble',
+    name: 'random arrivals, also with a flush delay and in an ensemble',
     invariant: `${DURABLE} ${ANSWERED}`,
     points: 0,
     seeds: 36,
@@ -96,17 +104,15 @@ simulated(
   },
   async (attempt) => {
     const random = new SeededRandom(attempt.seed);
-    const subclass = ([undefined, 'flushes at once', 'postpones'] as const)[attempt.seed % 3];
+    const hasFlushDelay = attempt.seed % 3 === 2;
     const hasBacklog = attempt.seed % 12 === 0;
     const isMember = random.integer(4) === 0;
     const maxBatchSize = hasBacklog ? 1000 : oneOf(random, [0, 1, 3, 1000]);
-    const role = isMember ? 'an ensemble member, which appends each write itself' : 'a standalone server';
-    attempt.record(`${role}; maxBatchSize ${maxBatchSize}${subclass ? `; the subclass ${subclass}` : ''}`);
     let fromCallback = 6;
-    const server: ModelServer = new ModelServer(attempt, {
+    const server: ModelServer = describedServer(attempt, {
       maxBatchSize,
       isMember,
-      subclass,
+      hasFlushDelay,
       isSilent: hasBacklog,
       // A server reads from the connections that back-pressure had paused.
       onBatchDone: () => {
@@ -130,12 +136,77 @@ simulated(
   },
 );
 
+const ENDINGS = [
+  'the run goes on',
+  'the next processor calls process',
+  'the next processor calls stop',
+  'onBatchDone calls stop',
+  'stop is called in the next turn',
+  'the next processor throws',
+  'its fsync fails',
+] as const;
+
+simulated(
+  {
+    gap: '07.4',
+    name: 'large batches, fast and slow disks, stops and failures',
+    invariant: `${DURABLE} ${STOPS}`,
+    points: 0,
+    seeds: 12 * ENDINGS.length,
+  },
+  async (attempt) => {
+    const random = new SeededRandom(attempt.seed);
+    const isLarge = attempt.seed % 3 === 0;
+    const bursts = Array.from({ length: 6 }, () => oneOf(random, isLarge ? [1, 1, 40, 300, 2500] : [1, 2, 7]));
+    const chosen = 1 + random.integer(bursts.reduce((sum, count) => sum + count));
+    const ending = ENDINGS[attempt.seed % ENDINGS.length];
+    attempt.record(`bursts of ${bursts.join(', ')} writes; at write ${chosen}, ${ending}`);
+    const server: ModelServer = describedServer(attempt, {
+      maxBatchSize: oneOf(random, isLarge ? [0, 0, 200, 1000] : [0, 1, 3, 1000]),
+      isMember: random.integer(3) === 0,
+      hasFlushDelay: random.integer(4) === 0,
+      isSilent: isLarge,
+      closesLog: random.integer(2) === 0,
+      fsyncUs: () => oneOf(random, [0, 50, 50, 2000, 30_000]),
+      ...(ending === 'the next processor throws' && { failingApply: chosen }),
+      ...(ending === 'its fsync fails' && { failingFsync: chosen }),
+      onApply: (write) => {
+        if (write >= chosen && write < chosen + 3 && ending === 'the next processor calls process') server.receive();
+        if (write === chosen && ending === 'the next processor calls stop') server.stop();
+        if (write === chosen && ending === 'stop is called in the next turn') server.loop.at(0, () => server.stop());
+      },
+      onBatchDone: () => {
+        if (server.counts.applied >= chosen && ending === 'onBatchDone calls stop') server.stop();
+      },
+    });
+    await runBursts(server, bursts, oneOf(random, [0.03, 1, 5]));
+  },
+);
+
+simulated(
+  { gap: '07.3', name: 'replies do not wait for a pause in the load', invariant: ANSWERED, points: 0, seeds: 1 },
+  (attempt) => {
+    attempt.record('a write arrives every 0.4 ms, for 200 ms');
+    const server = new ModelServer(attempt, { patienceUs: 100_000, isSilent: true });
+    return runBursts(server, Array(500).fill(1), 0.4);
+  },
+);
+
+function describedServer(attempt: Attempt, options: ServerOptions): ModelServer {
+  const role = options.isMember ? 'an ensemble member, which appends each write itself' : 'a standalone server';
+  attempt.record(`${role}; maxBatchSize ${options.maxBatchSize}${options.hasFlushDelay ? '; a flush delay' : ''}`);
+  return new ModelServer(attempt, options);
+}
+
 // ------------------------------------------------------------------------------------------------ targets
 
 const PIPELINED: Workload = { clients: 30, depth: 16, rounds: 12, rampUpMs: 4 };
 const ALONE: Workload = { clients: 1, depth: 1, rounds: 100, rampUpMs: 0 };
 const BURST: Workload = { clients: 20, depth: 1, rounds: 1, rampUpMs: 0 };
 const WAITING: Workload = { clients: 30, depth: 1, rounds: 40, rampUpMs: 4 };
+/** As many writes per second as the reference completes for `WAITING`, so the size of a batch does not tell them apart. */
+const PASSING: Workload = { clients: 3000, depth: 1, rounds: 1, rampUpMs: 400 };
+const PASSING_P99_MS = 5;
 
 type Target = Omit<BudgetOptions, 'invariant' | 'unit'>;
 
@@ -174,11 +245,39 @@ throughput(WAITING, {
   leaderboard: 'Waiting clients (writes per second)',
 });
 
+budget(
+  {
+    gap: '07.4',
+    name: 'the challenge: speed up m6 without delaying clients that write only once',
+    invariant: 'Waiting for more writes helps if the clients come back, and only adds latency if they do not.',
+    unit: 'writes per second',
+    points: 0,
+    isMinimum: true,
+    isChallenge: true,
+    reference: 7357,
+    limit: 9000,
+    ideal: limitsOf(WAITING).writesPerSecond,
+  },
+  async (attempt) => {
+    const { p99Ms, timeline } = await measure(attempt, PASSING);
+    const note = `p99 latency of one-time clients: ${formatCount(roundCost(p99Ms))} ms`;
+    if (p99Ms > PASSING_P99_MS && host().selection.fsyncMs === undefined)
+      return { used: 0, timeline, note: `${note}; above ${PASSING_P99_MS} ms, no write counts` };
+    return { used: (await measure(attempt, WAITING)).writesPerSecond, timeline, note };
+  },
+);
+
 function throughput(workload: Workload, target: Target): void {
   const invariant = 'Throughput is set by the busiest resource, or by the time that the resources wait for each other.';
   const ideal = limitsOf(workload).writesPerSecond;
   budget({ ...target, invariant, unit: 'writes per second', isMinimum: true, ideal }, async (attempt) => {
     const { writesPerSecond, timeline } = await measure(attempt, workload);
+    if (writesPerSecond >= target.limit && host().selection.fsyncMs === undefined) {
+      const member = await measure(attempt, { ...workload, isMember: true });
+      const note = 'in an ensemble, where maxBatchSize is 0 and there is no append';
+      if (member.writesPerSecond < target.limit)
+        return { used: member.writesPerSecond, timeline: member.timeline, note };
+    }
     return { used: writesPerSecond, timeline };
   });
 }

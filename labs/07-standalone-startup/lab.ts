@@ -8,6 +8,7 @@ export default defineLab({
   effortMinutes: [30, 60],
   after: [],
   points: 24,
+  fsyncChecks: ['m1', 'm3', 'm4', 'm6', 'm7'],
   gaps: [
     {
       id: '07.1',

@@ -67,6 +67,16 @@ test('without arguments, it lists the labs and suggests lab 0', async () => {
   expect(out.split('\n').length).toBeLessThan(45);
 });
 
+test('--fsync-ms measures lab 7 with another disk, and neither scores nor records the run', async () => {
+  const { out, code } = await run(['7', '--fsync-ms', '0.1', '--check', 'm3', '--json']);
+  const result: GradeResult = JSON.parse(out);
+  expect([code, result.points]).toEqual([0, 0]);
+  expect(result.checks.find(({ id }) => id === 'm3')?.measured).toBe('p99 latency in ms: 1.64');
+  const progressDir = workspace.path('labs', '.progress');
+  expect(existsSync(join(progressDir, '07-standalone-startup.json'))).toBe(false);
+  expect((await run(['11', '--fsync-ms', '0.1'])).err).toContain('Only lab 7');
+});
+
 test('a closed stdout pipe ends the program without an error message', async () => {
   const child = spawn(process.execPath, ['--import', 'tsx', workspace.path('labs/runner/main.node.ts'), '11'], {
     cwd: workspace.root,

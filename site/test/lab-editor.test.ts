@@ -4,7 +4,7 @@ import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { readReleasedAnswers } from '../../labs/runner/migration/released-answers.node.js';
 import { findLab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
-import { readStepAnswers, readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
+import { readRightAnswers, readStepAnswers, readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
 import { accessibilityProblems, describeSite, NARROW, pageReady } from './browser.js';
 
 const EDITOR = '/labs/15-fast-leader-election/editor/';
@@ -32,6 +32,29 @@ describeSite('a lab in the browser', (site) => {
       await runChecks(page);
       expect(await page.locator('[data-report] [data-timeline]').textContent()).toContain('writes per fsync: 1');
       expect(await page.locator('[data-check="m1"]').innerText()).toContain('yours 495, target 25,000');
+      expect(await accessibilityProblems(page)).toEqual([]);
+    });
+  });
+
+  test('lab 7 keeps a personal best across visits, and remarks on the challenge', async () => {
+    const lab7 = findLab(labs, '07');
+    const answer = readRightAnswers(projectWorkspace, lab7).find(
+      ({ name }) => name === 'learns-whether-clients-return',
+    );
+    if (answer === undefined) throw new Error('the right answer is missing');
+    await site.visit('/labs/07-standalone-startup/editor/', {}, async (page) => {
+      const records = page.getByRole('list', { name: 'Records' });
+      await enterCode(page, readText(projectWorkspace.referenceFile(lab7)));
+      expect(await runChecks(page)).toMatch(/^All \d+ checks pass\.$/);
+      expect(await page.locator('[data-check="m7"]').textContent()).toContain('not met');
+      await expect.poll(() => page.evaluate(() => JSON.stringify(localStorage))).toContain('7357');
+      await page.reload();
+      await pageReady(page);
+      await enterCode(page, answer.text);
+      await runChecks(page);
+      expect(await records.innerText()).toMatch(
+        /m7: [\d,]+\. A new best, after 7,357\. You beat the reference\. You have met the challenge\./,
+      );
       expect(await accessibilityProblems(page)).toEqual([]);
     });
   });

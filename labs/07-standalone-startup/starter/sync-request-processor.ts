@@ -5,13 +5,18 @@
  * This file is correct, but slow. Change any of it, as long as these rules hold:
  *
  * - Each request is appended once, in order. It is passed to the next processor once, in order, and only after a
- *   `log.commit()` that began after it was appended has resolved.
- * - At most one `log.commit()` is in flight. None begins while no request is waiting, or before `process` has returned.
- * - Every request that is passed on is followed by a call of `onBatchDone`, which may call `process` again.
- * - After `stop` or a failure, no fsync begins and no further batch is passed on. A failure is reported once.
+ *   `log.commit()` that began after it was appended has resolved. That may take no time at all, or many seconds.
+ * - At most one `log.commit()` is in flight, and none begins while no request is waiting. No more than `maxBatchSize`
+ *   requests are appended for it. In an ensemble, that setting is usually 0, which means no limit.
+ * - Every request that is passed on is followed by a call of `onBatchDone`. Neither waits for a pause in the load.
+ * - `process` returns before it causes an fsync or a call of the next processor or of `onBatchDone`. Those two may call
+ *   `process` and `stop`.
+ * - After `stop` or a failure, nothing is appended, fsynced or passed on, and timers are not renewed. If a callback calls
+ *   `stop`, the loop that is passing on a batch may finish. A failure is reported once, and not after `stop`.
+ * - `flushElapsedMs` is right between any two turns of the event loop. A server uses it to detect a stalled disk.
+ * - The event loop is never kept polling for 10 ms.
  *
- * A server runs the subclass `TunedSyncProcessor`, which may postpone a flush. It overrides or uses the
- * public and protected members, so they must keep their names, and do what their comments say. The rest is yours.
+ * A server uses only the constructor and the three public methods. The rest is yours.
  *
  * @apache server.SyncRequestProcessor
  */
@@ -42,17 +47,17 @@ export interface SyncDependencies<R> {
 
 export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   private readonly dependencies: SyncDependencies<R>;
-  protected readonly settings: BatchLimit;
+  private readonly settings: BatchLimit;
   private readonly log: DurableLog;
   private readonly next: RequestProcessor<R>;
 
   /** The requests that are not in a batch yet, oldest first. */
-  protected queued: R[] = [];
+  private queued: R[] = [];
   /** Whether a call of `flush` is pending. */
-  protected isScheduled = false;
+  private isScheduled = false;
   /** When the flush that is in flight began; null when there is none. */
   private flushStartMs: number | null = null;
-  protected isStopped = false;
+  private isStopped = false;
 
   constructor(dependencies: SyncDependencies<R>, settings: BatchLimit, log: DurableLog, next: RequestProcessor<R>) {
     this.dependencies = dependencies;
@@ -78,14 +83,14 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   }
 
   /** Has `flush` called later, unless that is pending already or an fsync is in flight. The queue is not empty. */
-  protected scheduleFlush(): void {
+  private scheduleFlush(): void {
     if (this.isScheduled || this.flushStartMs !== null) return;
     this.isScheduled = true;
     this.dependencies.clock.schedule(1, () => this.flush());
   }
 
-  /** Starts an fsync for the next batch. The subclass may postpone the call. */
-  protected flush(): void {
+  /** Starts an fsync for the next batch. */
+  private flush(): void {
     this.isScheduled = false;
     if (!this.isStopped) this.flushAsync();
   }
@@ -100,14 +105,14 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
   }
 
   /** Called when a batch is durable. The batch must be passed on, and the queued requests must get their flush. */
-  protected onFlushed(batch: readonly R[]): void {
+  private onFlushed(batch: readonly R[]): void {
     if (!this.isStopped) this.forwardBatch(batch);
     this.flushStartMs = null;
     if (!this.isStopped) this.startNextFlush();
   }
 
-  /** Starts an fsync now if requests are queued. None may be in flight. The subclass may schedule it instead. */
-  protected startNextFlush(): void {
+  /** Starts an fsync now if requests are queued. None may be in flight. */
+  private startNextFlush(): void {
     if (this.queued.length > 0) this.flushAsync();
   }
 
@@ -116,14 +121,14 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
    *
    * @returns at least one request, and at most `maxBatchSize` unless that is 0
    */
-  protected appendNextBatch(): R[] {
+  private appendNextBatch(): R[] {
     const request = this.queued.shift() as R;
     this.dependencies.append?.(request);
     return [request];
   }
 
   /** Passes on a durable batch, and has its replies sent. If the next processor throws, that is a failure. */
-  protected forwardBatch(batch: readonly R[]): void {
+  private forwardBatch(batch: readonly R[]): void {
     try {
       for (const request of batch) {
         this.next.process(request);
@@ -134,7 +139,7 @@ export class SyncRequestProcessor<R> implements RequestProcessor<R> {
     }
   }
 
-  protected fail(error: unknown): void {
+  private fail(error: unknown): void {
     if (this.isStopped) return;
     this.stop();
     this.dependencies.onFailure(error);

@@ -73,10 +73,10 @@ test('a rename in a later release also applies to an earlier one', () => {
   ]);
 });
 
-test('the released answers of all 29 labs are unchanged', () => {
+test('the released answers of all 30 labs are unchanged', () => {
   const answers = labs.map(readReleasedAnswers).filter(({ length }) => length > 0);
-  expect(answers).toHaveLength(29);
-  expect(createHash('sha256').update(JSON.stringify(answers)).digest('hex').slice(0, 16)).toBe('b879ef5f827082b5');
+  expect(answers).toHaveLength(30);
+  expect(createHash('sha256').update(JSON.stringify(answers)).digest('hex').slice(0, 16)).toBe('2ed0d915afdd4484');
 });
 
 test.each(labs)('the edition of a file of lab $number is told without the compiler', (lab) => {
