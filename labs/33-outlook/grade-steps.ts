@@ -16,6 +16,7 @@ import { connectionOf, isMoreRecent, lastOf, type Scenario, type Server } from '
 // ---------------------------------------------------------------------------------------------------- the faults
 
 const SIDE_BY_SIDE_STEPS = 200;
+const LOAD_RUNS = 30;
 
 const isLeading = ({ role }: Server): boolean => role?.kind === 'leader';
 
@@ -101,89 +102,93 @@ function step(name: string, invariant: string, faults: Faults): void {
   buildStep({ name, invariant }, (attempt, onProgress) => findShortestRun(attempt, zab, faults, onProgress));
 }
 
-step('a write arrives on every server', 'All servers deliver every write, in the same order.', {
-  scenarios: [fresh, five],
-  allows: noFaults,
-  endings: ['all'],
-  invariants: EXCHANGE,
-});
+export function registerSteps(): void {
+  step('a write arrives on every server', 'All servers deliver every write, in the same order.', {
+    scenarios: [fresh, five],
+    allows: noFaults,
+    endings: ['all'],
+    invariants: EXCHANGE,
+  });
 
-step('a write survives a power loss', 'A write commits only when a quorum has it on disk.', {
-  scenarios: [fresh, five],
-  allows: noFaults,
-  endings: ['all', 'blackout'],
-  invariants: [...EXCHANGE, ...DURABILITY],
-});
+  step('a write survives a power loss', 'A write commits only when a quorum has it on disk.', {
+    scenarios: [fresh, five],
+    allows: noFaults,
+    endings: ['all', 'blackout'],
+    invariants: [...EXCHANGE, ...DURABILITY],
+  });
 
-step('a follower that was away catches up', "A follower's history is a prefix of the leader's, without gaps.", {
-  scenarios: [fresh, five, missedWrite, compacted],
-  allows: absences,
-  endings: ['all', 'quorum', 'blackout'],
-  invariants: [...EXCHANGE, ...DURABILITY],
-});
+  step('a follower that was away catches up', "A follower's history is a prefix of the leader's, without gaps.", {
+    scenarios: [fresh, five, missedWrite, compacted],
+    allows: absences,
+    endings: ['all', 'quorum', 'blackout'],
+    invariants: [...EXCHANGE, ...DURABILITY],
+  });
 
-step('a follower that is ahead is truncated', 'Synchronization leaves a follower only what the leader has delivered.', {
-  scenarios: FAILOVER_SCENARIOS,
-  allows: failovers,
-  endings: ['all', 'quorum'],
-  invariants: EXCHANGE,
-});
+  step(
+    'a follower that is ahead is truncated',
+    'Synchronization leaves a follower only what the leader has delivered.',
+    {
+      scenarios: FAILOVER_SCENARIOS,
+      allows: failovers,
+      endings: ['all', 'quorum'],
+      invariants: EXCHANGE,
+    },
+  );
 
-step('only one of two leaders can commit', 'An epoch has at most one leader, to which a quorum has promised it.', {
-  scenarios: [fresh, five, abandonedEpochs],
-  allows: rivals,
-  endings: ['all', 'quorum'],
-  invariants: [...EXCHANGE, ...EPOCHS],
-  generate: sideBySide,
-});
-
-step('a stale leader gives up', "A leader's history is at least as recent as those of the quorum that it counts.", {
-  scenarios: ALL_SCENARIOS,
-  allows: staleLeaders,
-  endings: ['all', 'quorum'],
-  invariants: DISCOVERY,
-});
-
-step(
-  'a follower loses power while it synchronizes',
-  "A follower adopts an epoch only with that epoch's initial history on disk.",
-  {
-    scenarios: ALL_SCENARIOS,
-    allows: followerCrashes,
+  step('only one of two leaders can commit', 'An epoch has at most one leader, to which a quorum has promised it.', {
+    scenarios: [fresh, five, abandonedEpochs],
+    allows: rivals,
     endings: ['all', 'quorum'],
-    isProvoked: true,
-    invariants: RECOVERY,
-  },
-);
+    invariants: [...EXCHANGE, ...EPOCHS],
+    generate: sideBySide,
+  });
 
-step(
-  'a follower reconnects in any phase',
-  'A new connection starts from the beginning, and inherits no ACK from an earlier one.',
-  {
-    scenarios: [fresh, five, five, behind, compacted, uncommitted],
-    allows: lostMessages,
-    endings: ['quorum', 'blackout'],
-    invariants: [...RECOVERY, ...DURABILITY],
-    isProvoked: true,
-    generate: RECONNECTS.generate,
-  },
-);
+  step('a stale leader gives up', "A leader's history is at least as recent as those of the quorum that it counts.", {
+    scenarios: ALL_SCENARIOS,
+    allows: staleLeaders,
+    endings: ['all', 'quorum'],
+    invariants: DISCOVERY,
+  });
 
-const LOAD_RUNS = 30;
+  step(
+    'a follower loses power while it synchronizes',
+    "A follower adopts an epoch only with that epoch's initial history on disk.",
+    {
+      scenarios: ALL_SCENARIOS,
+      allows: followerCrashes,
+      endings: ['all', 'quorum'],
+      isProvoked: true,
+      invariants: RECOVERY,
+    },
+  );
 
-buildStep(
-  {
-    name: 'servers keep up while writes never stop',
-    invariant: 'No step waits for an idle disk or an empty pipeline.',
-  },
-  async (attempt, onProgress) => {
-    for (let seed = 1; seed <= LOAD_RUNS; seed++) {
-      onProgress();
-      await runUnderLoad(new SilentAttempt(), seed, zab, FAILOVER_SCENARIOS).catch(async (error) => {
-        attempt.discardSearch();
-        await runUnderLoad(attempt, seed, zab, FAILOVER_SCENARIOS);
-        throw error;
-      });
-    }
-  },
-);
+  step(
+    'a follower reconnects in any phase',
+    'A new connection starts from the beginning, and inherits no ACK from an earlier one.',
+    {
+      scenarios: [fresh, five, five, behind, compacted, uncommitted],
+      allows: lostMessages,
+      endings: ['quorum', 'blackout'],
+      invariants: [...RECOVERY, ...DURABILITY],
+      isProvoked: true,
+      generate: RECONNECTS.generate,
+    },
+  );
+
+  buildStep(
+    {
+      name: 'servers keep up while writes never stop',
+      invariant: 'No step waits for an idle disk or an empty pipeline.',
+    },
+    async (attempt, onProgress) => {
+      for (let seed = 1; seed <= LOAD_RUNS; seed++) {
+        onProgress();
+        await runUnderLoad(new SilentAttempt(), seed, zab, FAILOVER_SCENARIOS).catch(async (error) => {
+          attempt.discardSearch();
+          await runUnderLoad(attempt, seed, zab, FAILOVER_SCENARIOS);
+          throw error;
+        });
+      }
+    },
+  );
+}

@@ -10,7 +10,9 @@ import { RECONNECT_SITUATIONS, RECONNECTS } from './grade-reconnects.js';
 import { SCENARIOS, SITUATIONS } from './grade-scenarios.js';
 import { createSearch, runRandomSchedule } from './grade-schedules.js';
 import type { Scenario } from './grade-state.js';
-import './grade-steps.js';
+import { registerSteps } from './grade-steps.js';
+
+registerSteps();
 
 /** Loading the server takes longer than the model's checks do. */
 const loadServerChecks = (): Promise<typeof import('./grade-server.js')> => import('./grade-server.js');

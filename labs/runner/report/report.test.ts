@@ -154,6 +154,7 @@ test('only a pass of lab 0 suggests labs, within the width of the terminal', () 
 describe('an incremental report', () => {
   const passed = [check('u1'), check('s1')];
   const layers = {
+    step: 'none',
     unit: 'passed',
     simulation: 'not run',
     comparison: 'not run',
@@ -278,6 +279,7 @@ test('a blocking error is shown instead of the checks', () => {
   } as const;
   const layers = {
     types: 'failed',
+    step: 'none',
     unit: 'not run',
     simulation: 'not run',
     comparison: 'not run',

@@ -172,7 +172,8 @@ test("a step's answer must pass its own step, and do harm in the next", () => {
   const verify = (...checks: CheckResult[]) => checkExpectation({ kind: 'step', number: 1 }, result('failed', checks));
   expect(verify(step('t1'), step('t2', 'durable-ack'))).toBeNull();
   expect(verify(step('t1'), step('t2'))).toBe('it passes the next step too');
-  expect(verify(step('t1', 'progress'), step('t2'))).toMatch(/^check t1 fails first/);
-  expect(verify(step('t1'), step('t2'), step('t3', 'progress'))).toMatch(/^check t3 fails first/);
+  expect(verify(step('t1', 'progress'))).toMatch(/^it passes 0 steps/);
+  expect(verify(check('u1', '33.1', 'failed', 'no step has run'))).toMatch(/^it passes 0 steps/);
+  expect(verify(step('t1'), step('t2'), step('t3', 'progress'))).toMatch(/^it passes 2 steps/);
   expect(verify(step('t1'), step('t2', NO_HARM_YET))).toMatch(/finds no run/);
 });

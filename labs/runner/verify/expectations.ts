@@ -84,9 +84,9 @@ function checkSlowAnswer(openGaps: readonly string[], { checks }: GradeResult): 
 function checkStepAnswer(number: number, result: GradeResult): string | null {
   const failed = firstFailure(result);
   if (failed?.failure == null) return 'it passes the next step too';
-  const next = result.checks.filter(({ layer }) => layer === 'step')[number];
-  const isNext = next === undefined ? failed.layer !== 'step' : failed === next;
-  if (!isNext) return `check ${failed.id} fails first: ${failed.failure.summary}`;
+  const passedCount = result.checks.filter(({ layer, state }) => layer === 'step' && state === 'passed').length;
+  if (passedCount !== number)
+    return `it passes ${passedCount} steps, and then fails ${failed.id}: ${failed.failure.summary}`;
   return failed.failure.subject?.includes(NO_HARM_YET)
     ? `${failed.id} finds no run that loses a write or stalls`
     : null;
