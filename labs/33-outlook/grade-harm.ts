@@ -55,6 +55,10 @@ export class Clients {
 
   private fail(lost: Zxid, got: string): never {
     const name = formatZxid(lost);
+    if (!this.ensemble.committed.includes(lost)) {
+      const expected = `no client sees ${name}, because it was never committed`;
+      this.attempt.fail(expected, `a client has seen it, and now it is gone: ${got}`, HARM);
+    }
     return this.attempt.fail(`${name} stays, because a client has seen it`, `${name} is lost: ${got}`, HARM);
   }
 }

@@ -208,7 +208,7 @@ export class ModelLeaderHost implements LeaderHost {
         'established-before-serving',
         this.server.isServing && received.has('ACK NEWLEADER'),
         () => [
-          'UPTODATE once the leader serves and that follower has acknowledged NEWLEADER',
+          'UPTODATE once the leader serves and that follower has acknowledged NEWLEADER on its current connection',
           `UPTODATE to server ${connection.follower.id} before that`,
         ],
       );

@@ -17,6 +17,7 @@ import { connectionOf, isMoreRecent, lastOf, type Scenario, type Server } from '
 
 const SIDE_BY_SIDE_STEPS = 200;
 const LOAD_RUNS = 30;
+const BROADCAST_EVENT = /PROPOSAL|COMMIT|ACK\(\d+:[1-9]|appends|delivers|on disk|into its snapshot/;
 
 const isLeading = ({ role }: Server): boolean => role?.kind === 'leader';
 
@@ -185,6 +186,8 @@ export function registerSteps(): void {
         onProgress();
         await runUnderLoad(new SilentAttempt(), seed, zab, FAILOVER_SCENARIOS).catch(async (error) => {
           attempt.discardSearch();
+          attempt.keepsAllCalls = true;
+          attempt.routineCalls = BROADCAST_EVENT;
           await runUnderLoad(attempt, seed, zab, FAILOVER_SCENARIOS);
           throw error;
         });

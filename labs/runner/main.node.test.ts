@@ -539,8 +539,9 @@ test("the capstone's first step ends on three real servers, and the second shows
   expect((await run([])).out).toContain('step 2 of 10');
   expect((await run(['capstone'])).out).not.toContain('real servers');
 
-  // This result is larger than a pipe's buffer.
   writeFileSync(workspace.learnerFile(capstone), answers[7]?.text ?? '');
+  expect((await run(['capstone'])).out).toMatch(/receives NEWLEADER.*… \d+ more …\n.*\n\n +Expected/s);
+  // This result is larger than a pipe's buffer.
   const json = (await run(['capstone', '--check', 't9', '--json'])).out;
   expect(json.length).toBeGreaterThan(200_000);
   expect(JSON.parse(json)).toMatchObject({ layers: { step: 'failed' } });

@@ -52,6 +52,8 @@ export class Attempt {
   private readonly onCall: (call: string) => void;
   /** Whether the trace shows every call, however many there are. */
   keepsAllCalls = false;
+  /** Matches the calls that would bury the others in a long trace. */
+  routineCalls: RegExp | null = null;
 
   /** @param onCall receives each call as soon as it is recorded */
   constructor(onCall: (call: string) => void = () => {}) {
@@ -191,7 +193,7 @@ export class Attempt {
   trace(): Trace {
     const { log } = this;
     return {
-      sent: log.isReplay ? log.steps.map(formatStep) : log.summarize(this.keepsAllCalls),
+      sent: log.isReplay ? log.steps.map(formatStep) : log.summarize(this.keepsAllCalls, this.routineCalls),
       seed: null,
       diagram: [],
       printed: log.printed,

@@ -73,7 +73,7 @@ export class StepLog {
   }
 
   /** One line for each step, without the middle of a long run or of a call's many prints. */
-  summarize(keepsAllCalls: boolean): string[] {
+  summarize(keepsAllCalls: boolean, routine: RegExp | null = null): string[] {
     const calls: string[][] = [];
     for (const step of this.steps) {
       if (!isPrint(step) || calls.length === 0) calls.push([]);
@@ -82,7 +82,7 @@ export class StepLog {
     const groups = calls.map((lines) => elideMiddle(lines, 1 + PRINTS_PER_END, PRINTS_PER_END));
     const hiddenCount = groups.length - HEAD_CALLS - TAIL_CALLS;
     if (!keepsAllCalls && hiddenCount > 1) groups.splice(HEAD_CALLS, hiddenCount, [`… ${hiddenCount} more …`]);
-    return groups.flat();
+    return routine === null ? groups.flat() : foldRoutine(groups.flat(), routine);
   }
 
   private addPrint(step: Step): void {
@@ -116,4 +116,14 @@ export { formatPrint };
 export function formatStep({ kind, depth, machine, text, line }: Step): string {
   if (kind === 'print') return '  '.repeat(depth) + formatPrint(machine, text);
   return `${'  '.repeat(depth)}${text}${line === undefined ? '' : ` (your line ${line})`}`;
+}
+
+/** Replaces each long stretch of routine lines with a count. */
+function foldRoutine(lines: readonly string[], routine: RegExp): string[] {
+  const stretches: string[][] = [[]];
+  for (const line of lines) {
+    if (routine.test(line)) stretches.at(-1)?.push(line);
+    else stretches.push([line], []);
+  }
+  return stretches.flatMap((stretch) => elideMiddle(stretch, 1, 1));
 }

@@ -28,3 +28,10 @@ test('a failed simulation is printed before the later checks end, and only once'
   expect(printed().match(/Lab 15|two leaders/g)).toEqual(['Lab 15', 'two leaders']);
   expect(printed()).toMatch(/0 of 4 points.*s5 {2}gap 15\.4.*no leader/s);
 });
+
+test("the capstone's last step keeps the ladder, and begins with its page", async () => {
+  const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const printer = new ReportPrinter(findLab(await loadLabs(), 'capstone'), {}, new ProgressLine(false));
+  printer.onCheck(failed('u6', 'unit', '33.2', 'a stall'));
+  expect(write.mock.calls.join('')).toMatch(/9 {2}Sustained load.*steps\/10-lead.*u6 fails.*a stall/s);
+});

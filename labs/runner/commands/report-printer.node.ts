@@ -14,7 +14,7 @@ import {
   formatTypesReport,
   type ReportContext,
 } from '../report/report.js';
-import { formatStepReport, formatStepReportHead, isOnStep } from '../report/step-report.js';
+import { formatLadder, formatStepReport, formatStepReportHead, isOnStep } from '../report/step-report.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { Theme } from '../report/theme.js';
 import { displayPath } from '../workspace/learner-file.node.js';
@@ -24,6 +24,7 @@ import { SERVE_PLANS } from './serve-plans.js';
 
 export interface ReportFlags {
   readonly check?: readonly string[];
+  readonly all?: boolean;
   readonly whole?: boolean;
   readonly ascii?: boolean;
   readonly fsyncMs?: number;
@@ -50,9 +51,12 @@ export class ReportPrinter {
   onCheck(check: CheckResult): void {
     if (check.failure === null || this.hasFailure) return;
     this.hasFailure = true;
-    if (this.flags.check !== undefined || check.state !== 'failed' || !EARLY_LAYERS.includes(check.layer)) return;
+    if (this.flags.check !== undefined || check.state !== 'failed') return;
+    const isLastStep = this.lab.manifest.steps !== undefined && check.layer !== 'step' && !this.flags.all;
+    if (!isLastStep && !EARLY_LAYERS.includes(check.layer)) return;
     const context = createReportContext(this.lab, { checks: [check] });
     if (this.printed === '') this.write(formatHeading(context, this.theme));
+    if (isLastStep) this.write(formatLadder(check, context, this.theme));
     this.write(formatEarlyFailure(check, context, this.theme));
     this.pending = 'tail';
   }

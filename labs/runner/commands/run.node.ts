@@ -17,7 +17,6 @@ import { type ReportFlags, ReportPrinter } from './report-printer.node.js';
 
 export interface RunFlags extends ReportFlags {
   readonly seed?: number;
-  readonly all?: boolean;
   readonly uncapped?: boolean;
   readonly with?: readonly Lab[];
   readonly json?: boolean;

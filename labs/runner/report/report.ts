@@ -209,13 +209,8 @@ function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme
     case 'partial run':
       return [];
     default:
-      return [`  ${theme.bold(sum)}`, ...(result.layers.step === 'passed' ? formatLastStep(context, theme) : [])];
+      return [`  ${theme.bold(sum)}`];
   }
-}
-
-function formatLastStep({ steps = [] }: ReportContext, theme: Theme): string[] {
-  const { title, page } = steps.at(-1) as BuildStep;
-  return ['', ...formatLabeled(`Step ${steps.length}`, [title, page], theme)];
 }
 
 function formatViolations(result: GradeResult, theme: Theme): string[] {

@@ -20,25 +20,16 @@ export const isOnStep = (result: GradeResult): boolean =>
 export function formatStepReportHead(result: GradeResult, context: ReportContext, theme: Theme): string {
   const check = firstFailure(result) as CheckResult;
   const failure = check.failure as Failure;
-  const { steps = [], number } = context;
-  const current = stepNumberOf(check.gap) as number;
-  const { title, page } = steps[current - 1] as BuildStep;
   const lines = [
-    '',
-    ...steps.map((step, index) => formatRung(step, index + 1, current, theme)),
-    '',
-    formatRule(`Step ${current}: ${title}`, theme),
-    '',
-    ...formatLabeled('Read', [page], theme),
     ...formatLabeled('Goal', [`${check.name} (${check.id})`], theme),
     ...(failure.unwritten
       ? [
           ...formatLabeled('Next', [`Write ${failure.unwritten.symbol} in ${context.path}.`], theme),
-          ...formatLabeled('Grade on save', [`npm run lab ${number} watch`], theme),
+          ...formatLabeled('Grade on save', [`npm run lab ${context.number} watch`], theme),
         ]
       : [...formatFailure(check, failure, context, theme), ...formatNextSteps(result, check, failure, context, theme)]),
   ];
-  return formatHeading(context, theme) + joinLines(lines);
+  return formatHeading(context, theme) + formatLadder(check, context, theme) + joinLines(lines);
 }
 
 export function formatStepReport(result: GradeResult, context: ReportContext, theme: Theme): string {
@@ -46,6 +37,20 @@ export function formatStepReport(result: GradeResult, context: ReportContext, th
   const points = `The last step has the graded checks, which give ${result.points} of ${result.of} points so far. To see them: ${command}`;
   const note = wrap(points, theme.terminal.width - 2).map((line) => theme.dim(`  ${line}`));
   return formatStepReportHead(result, context, theme) + joinLines(['', ...note]);
+}
+
+/** All steps, and the page of the one that the failed check belongs to. */
+export function formatLadder({ gap }: CheckResult, { steps = [] }: ReportContext, theme: Theme): string {
+  const current = stepNumberOf(gap) ?? steps.length;
+  const { title, page } = steps[current - 1] as BuildStep;
+  return joinLines([
+    '',
+    ...steps.map((step, index) => formatRung(step, index + 1, current, theme)),
+    '',
+    formatRule(`Step ${current}: ${title}`, theme),
+    '',
+    ...formatLabeled('Read', [page], theme),
+  ]);
 }
 
 function formatRung({ title }: BuildStep, number: number, current: number, theme: Theme): string {
@@ -60,8 +65,8 @@ function formatFailure(check: CheckResult, failure: Failure, context: ReportCont
     ...formatTrace(check.layer, failure, { extent: 'summary', failureText: null }, theme),
     ...formatExpectedAndGot({ ...failure, subject: null }, theme),
     '',
-    ...formatLabeled('Invariant', [check.invariant], theme),
-    ...(failure.subject === null ? [] : formatLabeled('Violated', [failure.subject], theme)),
+    ...(failure.subject === null ? [] : formatLabeled('Invariant', [failure.subject], theme)),
+    ...formatLabeled('This step', [check.invariant], theme),
     ...formatLocation(failure, context, theme),
   ];
 }

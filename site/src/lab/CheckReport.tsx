@@ -100,8 +100,8 @@ const resultRows = (failure: Failure | null): Row[] =>
 /** A step shows the harm before it names the invariant. */
 const stepRows = ({ invariant, failure }: CheckResult): Row[] => [
   ...resultRows(failure && { ...failure, subject: null }),
-  ['Invariant', invariant],
-  ['Violated', failure?.subject ?? null],
+  ['Invariant', failure?.subject ?? null],
+  ['This step', invariant],
 ];
 
 function Rows({ rows }: { readonly rows: readonly Row[] }): ReactNode {
