@@ -95,3 +95,9 @@ test('a second clone does not undo work that was also committed in the starter',
   update(clone, lab);
   expect(readText(clone.learnerFile(lab))).toBe(ANSWER);
 });
+
+test('an untracked file does not take its base from a removed one', () => {
+  const clone = cloneAfterRelease({ starter: STARTER, hashes: null }, STARTER.replace('five', 'new'));
+  git('-C', clone.root, 'rm', '--cached', clone.learnerFile(lab));
+  expect(hasNewStarter(clone, lab)).toBe(false);
+});

@@ -14,7 +14,9 @@ export const isStarterEdited = (workspace: Workspace, lab: Lab): boolean =>
 /** The starter in the commit that added the learner's file. Without one, the current starter. */
 export function committedStarter(workspace: Workspace, lab: Lab): string {
   const git = (...args: string[]): string => String(spawnSync('git', args, { cwd: workspace.root }).stdout ?? '');
-  const commit = git('log', '-1', '--diff-filter=A', '--format=%H', '--', workspace.learnerFile(lab)).trim();
+  const file = workspace.learnerFile(lab);
+  // An untracked file has nothing to do with one of the same name that was committed and removed.
+  const commit = git('ls-files', '--', file) && git('log', '-1', '--diff-filter=A', '--format=%H', '--', file).trim();
   const starter = commit && git('show', `${commit}:./labs/${lab.folder}/starter/${lab.manifest.file}`);
   const isKnown = starter !== '' && isOriginal(starter, git('show', `${commit}:./${STARTER_HASHES}`));
   return isKnown ? starter : readText(workspace.starterFile(lab));
