@@ -202,8 +202,8 @@ describeSite('a lab in the browser', (site) => {
       await button(page, 'Watch this run').click();
       await page.locator('[data-player]').waitFor();
       await button(page, /^Simulate/).click();
-      const transcript = page.locator('[data-scenario="capstone-ensemble"] [data-transcript]');
-      await expect.poll(() => transcript.textContent()).toContain('serving');
+      const follower = page.locator('[data-scenario="capstone-ensemble"] [data-card="zoo1"]');
+      await expect.poll(() => follower.textContent()).toContain('batch=7');
       await page.locator('[data-step="2"]').getByRole('link', { name: 'Power loss' }).click();
       await page.waitForURL('**/steps/02-power-loss/');
     });
