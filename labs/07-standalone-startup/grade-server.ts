@@ -40,7 +40,7 @@ export const MAX_BATCH_SIZE = 1000;
 const STALL_US = 1_000_000;
 /** How long a run continues after the last reply, to see what an idle processor does. */
 const IDLE_US = 20_000;
-/** The longest busy wait, and how long a stopped processor may go on setting timers. */
+/** The longest busy wait, and how long a stopped processor may keep setting timers. */
 const MAX_POLLING_US = 10_000;
 const WIND_DOWN_US = 100_000;
 

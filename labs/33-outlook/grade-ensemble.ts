@@ -47,7 +47,7 @@ export class Ensemble {
   readonly servers: readonly Server[];
   /** The transactions that must never be lost. */
   committed: readonly Zxid[];
-  /** If set, it receives the violations, and the run goes on to show what harm they do. */
+  /** If set, it receives the violations, and the run continues to show what harm they do. */
   onViolation: ((invariant: Invariant, describe: Describe) => void) | null = null;
   private readonly attempt: Attempt;
 
@@ -96,7 +96,7 @@ export class Ensemble {
     else if (!holds) this.onViolation(invariant, describe);
   }
 
-  /** For a violation after which no run can go on, because a real server would stop. */
+  /** For a violation after which no run can continue, because a real server would stop. */
   enforce(invariant: Invariant, holds: boolean, describe: Describe, violates = SAFETY[invariant]): void {
     if (!holds) this.attempt.safety(violates).fail(...describe(), invariant);
   }

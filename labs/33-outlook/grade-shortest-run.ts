@@ -1,5 +1,5 @@
 /**
- * Checks a step of the capstone. Random runs with the step's faults go on after a violation, until a write is lost or
+ * Checks a step of the capstone. Random runs with the step's faults continue after a violation, until a write is lost or
  * the servers stall. The report has the shortest such run, and only then the invariant that would have prevented it.
  */
 import type { Zab } from '#33-outlook/capstone/zab-api.js';
