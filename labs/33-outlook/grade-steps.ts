@@ -9,13 +9,14 @@ import type { Model, Step } from './grade-model.js';
 import { isSpontaneous } from './grade-progress.js';
 import { RECONNECTS } from './grade-reconnects.js';
 import { SCENARIOS } from './grade-scenarios.js';
-import { randomSteps } from './grade-schedules.js';
-import { type Faults, findShortestRun } from './grade-shortest-run.js';
+import { isEnabled, randomQuorum, randomSteps } from './grade-schedules.js';
+import { type Faults, findShortestRun, type Move } from './grade-shortest-run.js';
 import { connectionOf, isMoreRecent, lastOf, type Scenario, type Server } from './grade-state.js';
 
 // ---------------------------------------------------------------------------------------------------- the faults
 
 const SIDE_BY_SIDE_STEPS = 200;
+const SLOW_LEADER_STEPS = 60;
 const LOAD_RUNS = 30;
 const BROADCAST_EVENT = /PROPOSAL|COMMIT|ACK\(\d+:[1-9]|appends|delivers|on disk|into its snapshot/;
 
@@ -81,6 +82,19 @@ const staleLeaders = (model: Model, step: Step): boolean => step.kind === 'follo
 const followerCrashes = (model: Model, step: Step): boolean => step.kind === 'crash' || staleLeaders(model, step);
 
 const lostMessages = (model: Model, step: Step): boolean => step.kind === 'break' || followerCrashes(model, step);
+
+/** The followers of a bare quorum keep reconnecting, while a slow disk of the leader keeps a proposal outstanding. */
+function* slowLeader(model: Model, random: SeededRandom): Generator<Move> {
+  const ids = randomQuorum(model, random);
+  yield { kind: 'recover', ids };
+  const leader = model.ensemble.servers.find(isLeading)?.id ?? 1;
+  yield { kind: 'write', server: leader };
+  const isAllowed = ({ kind, server }: Step): boolean =>
+    server === leader ? kind === 'receive from' : ids.includes(server) && kind !== 'lead' && kind !== 'crash';
+  yield* randomSteps(model, random, SLOW_LEADER_STEPS, isAllowed);
+  const fsync: Step = { kind: 'fsync all', server: leader };
+  if (isEnabled(model, fsync)) yield fsync;
+}
 
 // ----------------------------------------------------------------------------------------------------- the steps
 
@@ -172,7 +186,7 @@ export function registerSteps(): void {
       endings: ['quorum', 'blackout'],
       invariants: [...RECOVERY, ...DURABILITY],
       isProvoked: true,
-      generate: RECONNECTS.generate,
+      generate: (model, random) => (random.integer(2) === 0 ? RECONNECTS.generate : slowLeader)(model, random),
     },
   );
 

@@ -29,6 +29,8 @@ const MAX_PRINTS = { report: 1000, replay: 20_000 };
 const MAX_CHARS_PER_PRINT = 2000;
 const MAX_PLAIN_TEXT_CHARS = 4000;
 
+/** What remains of a folded run is mostly its start, where servers join. */
+const FOLDED_HEAD_LINES = 90;
 /** How many calls a summary shows from the start and from the end, and how many prints from both ends of a call. */
 const HEAD_CALLS = 6;
 const TAIL_CALLS = 10;
@@ -125,5 +127,6 @@ function foldRoutine(lines: readonly string[], routine: RegExp): string[] {
     if (routine.test(line)) stretches.at(-1)?.push(line);
     else stretches.push([line], []);
   }
-  return stretches.flatMap((stretch) => elideMiddle(stretch, 1, 1));
+  const folded = stretches.flatMap((stretch) => elideMiddle(stretch, 1, 1));
+  return elideMiddle(folded, FOLDED_HEAD_LINES, TAIL_CALLS);
 }
