@@ -68,6 +68,8 @@ test('without arguments, it lists the labs and suggests lab 0', async () => {
 });
 
 test('--fsync-ms measures lab 7 with another disk, and neither scores nor records the run', async () => {
+  const fastPath = findLab(await loadLabs(), '7');
+  onTestFinished(() => rmSync(workspace.learnerFile(fastPath)));
   const { out, code } = await run(['7', '--fsync-ms', '0.1', '--check', 'm3', '--json']);
   const result: GradeResult = JSON.parse(out);
   expect([code, result.points]).toEqual([0, 0]);

@@ -316,7 +316,10 @@ function rejectPath(words: readonly string[], labs: readonly Lab[]): void {
   const byFile = labs.find(({ manifest }) => path.includes(manifest.file));
   const lab = byFile ?? labs.find(({ folder }) => path.includes(folder));
   if (lab === undefined) throw new LabError("Give a lab's number instead of a path. To list the labs: npm run lab");
-  const command = [Number(lab.number), ...words.filter((word) => /^[a-z]+$/.test(word) && !isLabName(labs, word))];
+  const command = [
+    Number(lab.number),
+    ...words.filter((word) => /^[a-z]+$/.test(word) && !namesOf(lab).includes(word)),
+  ];
   throw new LabError(`Give the lab's number instead of a path:\n\n    npm run lab ${command.join(' ')}`);
 }
 
