@@ -2,7 +2,7 @@
  * Checks that stories stay true on broken servers: those of the famous bugs, and others that stand in for a learner's
  * wrong lab file.
  */
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ENSEMBLE_DEFECTS } from '#simulator/cluster/ensemble/ensemble-defects.js';
 import type { MemberFrame } from '#simulator/player/ensemble-run.js';
 import type { LogCell } from '#simulator/player/views/log-view.js';
@@ -18,6 +18,7 @@ import { unappliedProposal } from '#simulator/scenarios/29-zab/bugs/unapplied-pr
 import { twoLeaders } from '#simulator/scenarios/29-zab/two-leaders.js';
 import { claim, ENSEMBLE_CLAIMS, ensembleSubject } from '#tests/harness/ensemble-stories.js';
 import { StoryChecker } from '#tests/harness/story-checks.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
 const isKept = ({ storage }: LogCell): boolean => storage !== 'discarded';
 const isDurable = ({ storage }: LogCell): boolean => storage === 'durable' || storage === 'snapshot';
@@ -137,27 +138,33 @@ const CLAIMS = [
 ];
 const checker = new StoryChecker([...ENSEMBLE_CLAIMS, ...CLAIMS]);
 
-test.each([
+/** With five servers, every fault at every step would outlast one test's time limit. */
+const FAULT_PARTS = isExhaustive ? [1, 2, 3, 4] : [1];
+
+describe.each([
   ['early-ack', earlyAck, 'A committed write is gone', 'so the next quorum had it too'],
   ['early-epoch', earlyEpoch, 'An acknowledged write is gone', 'the server with the write won'],
   ['unapplied-proposal', unappliedProposal, 'compares only the logs', 'zoo1 applied the rest of its log'],
   ['committed-log-gap', committedLogGap, 'no later DIFF will fill the gap', 'its DIFF was complete'],
   ['stale-ack', staleAck, 'An acknowledged write is gone', 'no promise is broken'],
   ['stale-sync', staleSync, 'does not rule out a stale read', 'does not answer without a quorum'],
-])(
-  '%s ends on the damage or on the fix, and stays true when the reader interferes',
-  async (name, scenario, damage, fix) => {
-    const subject = ensembleSubject(name, scenario);
+])('%s', (name, scenario, damage, fix) => {
+  const subject = ensembleSubject(name, scenario);
+
+  test('ends on the damage or on the fix', async () => {
     const { steps } = await checker.checkDefault(subject, 7);
     expect(steps.at(-1)?.why).toContain(damage);
     const { story } = await checker.check(subject, { seed: 7, choices: { servers: 'fixed' } });
     expect(story.steps.at(-1)?.why).toContain(fix);
     expect(story.steps.length).toBeLessThanOrEqual(10);
     expect(JSON.stringify(story)).not.toContain('That is a bug');
-    await checker.checkVariations(subject, 2);
-    await checker.checkFaults(subject, 7);
-  },
-);
+  });
+
+  test('stays true with other seeds and options', () => checker.checkVariations(subject, 2));
+  test.each(FAULT_PARTS)('stays true when the reader interferes, part %i', (part) =>
+    checker.checkFaults(subject, 7, part, FAULT_PARTS.length),
+  );
+});
 
 test.each([
   ['A proposal can be acknowledged before its fsync', 'without having it on disk'],
