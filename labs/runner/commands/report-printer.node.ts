@@ -115,6 +115,7 @@ export function createReportContext(lab: Lab, result: Pick<GradeResult, 'checks'
   const { manifest, number } = lab;
   const gap = suspectedGap(result)?.gap;
   const path = projectWorkspace.learnerFile(lab);
+  const { bests, hints } = readProgress(projectWorkspace, lab);
   return {
     title: manifest.title,
     number: String(Number(number)),
@@ -125,10 +126,10 @@ export function createReportContext(lab: Lab, result: Pick<GradeResult, 'checks'
     hasDemo: hasDemo(lab),
     hasBench: number in SERVE_PLANS || manifest.isClientSide === true,
     steps: manifest.steps?.map((step) => ({ ...step, page: `labs/${lab.folder}/steps/${step.page}` })),
-    bests: readProgress(projectWorkspace, lab).bests,
+    bests,
     gapTitles: new Map(manifest.gaps.map(({ id, title }) => [id, title])),
     hints: {
-      shown: gap === undefined ? 0 : (readProgress(projectWorkspace, lab).hints[gap] ?? 0),
+      shown: gap === undefined ? 0 : (hints[gap] ?? 0),
       total: hintTopicsOf(manifest).find(({ id }) => id === gap)?.hints.length ?? 0,
       topic: firstFailure(result)?.layer === 'step' ? 'step' : 'gap',
     },
