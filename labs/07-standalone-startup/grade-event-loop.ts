@@ -62,7 +62,7 @@ export class EventLoop implements Clock {
 
   /**
    * Returns when `afterTurn` returns true, or nothing is left to run.
-   * @param afterTurn is told whether a callback of `atEndOfTurn` kept the loop from sleeping before that turn
+   * @param afterTurn receives whether a callback of `atEndOfTurn` kept the loop from sleeping before that turn
    */
   run(afterTurn: (wasKeptAwake: boolean) => boolean): Promise<void> {
     return this.simulation.settle(this.runTurns(afterTurn));

@@ -137,7 +137,7 @@ simulated(
 );
 
 const ENDINGS = [
-  'the run goes on',
+  'the run continues',
   'the next processor calls process',
   'the next processor calls stop',
   'onBatchDone calls stop',
