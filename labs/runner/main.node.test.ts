@@ -542,6 +542,7 @@ test("the capstone's first step ends on three real servers, and the second shows
   expect((await run(['capstone'])).out).not.toContain('real servers');
 
   writeFileSync(workspace.learnerFile(capstone), answers[7]?.text ?? '');
+  expect((await run([])).out).toMatch(/33 .*changed since graded/);
   expect((await run(['capstone'])).out).toMatch(/receives NEWLEADER.*… \d+ more …\n.*\n\n +Expected/s);
   // This result is larger than a pipe's buffer.
   const json = (await run(['capstone', '--check', 't9', '--json'])).out;

@@ -37,7 +37,7 @@ export function list(labs: readonly Lab[], flags: ListFlags): void {
   const cells = rows.map((row, index) => [
     `${formatSymbol(row, theme)} ${theme.bold(row.number)}`,
     row.title,
-    row.state === 'not begun' ? formatEffort(row) : (formatStep(labs[index] as Lab) ?? formatScore(row, row.of)),
+    row.state === 'not begun' ? formatEffort(row) : (formatStep(row, labs[index] as Lab) ?? formatScore(row, row.of)),
   ]);
   const lines = formatTable(cells, { indent: '  ' });
   const next = rows.find(({ state }) => state !== 'passed');
@@ -83,8 +83,8 @@ function formatEffort({ effortMinutes, after }: Pick<LabManifest, 'effortMinutes
   return `${effortMinutes.join(' to ')} min`.padEnd(16) + (after.length > 0 ? `after ${after.join(', ')}` : '');
 }
 
-function formatStep(lab: Lab): string | null {
-  const step = currentStep(projectWorkspace, lab);
+function formatStep({ outdated }: LabStatus, lab: Lab): string | null {
+  const step = outdated === null ? currentStep(projectWorkspace, lab) : null;
   return step === null ? null : `step ${step} of ${lab.manifest.steps?.length}`;
 }
 
