@@ -108,6 +108,11 @@ describeSite('following a route', (site) => {
       expect(await page.evaluate(() => localStorage.getItem('zoowalk.finished'))).toBe(ZAB_IDS.join(','));
       expect(await page.locator('.menu__link[data-done]').count()).toBe(10);
       await page.getByText('This route ends here').waitFor();
+
+      await page.getByRole('link', { name: 'Do this lab in your browser' }).click();
+      await page.getByLabel('I have finished this lab').waitFor();
+      await status(page).waitFor();
+      expect(await page.getByText('Choose a route').count()).toBe(0);
     });
   });
 

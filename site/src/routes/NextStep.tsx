@@ -40,7 +40,7 @@ export default function NextStep({ stepId, isAfterStep = false, fallback }: Prop
           </span>
         </p>
       )}
-      {index < 0 && fallback ? (
+      {index < 0 && (fallback || chosen) ? (
         fallback
       ) : (
         <nav className="pagination-nav" aria-label="Your route">
