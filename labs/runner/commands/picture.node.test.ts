@@ -4,12 +4,14 @@ import { expect, test } from 'vitest';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 import { copyWorkspace, findLab, loadLabs, projectRoot, readText } from '../project.node.js';
+import { DEMO_TIMEOUT_MS } from './picture.node.js';
 
 async function runDemo(lab: string, cwd = projectRoot, nodeArgs: readonly string[] = []): Promise<string> {
   const args = [...nodeArgs, '--import', 'tsx', `labs/${lab}/grade-picture.node.ts`, '--ascii'];
   const { exitCode, stdout, stderr } = await runProgram(process.execPath, args, {
     cwd,
     env: { COLUMNS: '80' },
+    timeoutMs: DEMO_TIMEOUT_MS,
   });
   expect(`${exitCode} ${stderr}`).toBe('0 ');
   return stdout;

@@ -11,7 +11,7 @@ import { currentStep } from '../workspace/progress.node.js';
 import { SERVE_PLANS } from './serve-plans.js';
 
 /** Allows for server startup and failure detection. */
-const TIMEOUT_MS = 120_000;
+export const DEMO_TIMEOUT_MS = 120_000;
 
 export interface PictureFlags {
   readonly ascii?: boolean;
@@ -59,11 +59,11 @@ function runScript(lab: Lab, program: string, { ascii = false }: PictureFlags): 
   const args = [`--conditions=${lab.condition}`, '--import', 'tsx', program, ...(ascii ? ['--ascii'] : [])];
   const child = spawn(process.execPath, args, { cwd: projectWorkspace.root, stdio: 'inherit' });
   const onTimeout = (): void => {
-    process.stderr.write(`\nThe demo timed out after ${TIMEOUT_MS / 1000} s and was stopped.\n`);
+    process.stderr.write(`\nThe demo timed out after ${DEMO_TIMEOUT_MS / 1000} s and was stopped.\n`);
     child.kill('SIGKILL');
   };
   // No timeout on a terminal: the demo may be interactive, and the user can interrupt it.
-  const timer = process.stdin.isTTY ? undefined : setTimeout(onTimeout, TIMEOUT_MS);
+  const timer = process.stdin.isTTY ? undefined : setTimeout(onTimeout, DEMO_TIMEOUT_MS);
   return new Promise((resolve) => {
     child.once('exit', (code) => {
       clearTimeout(timer);
