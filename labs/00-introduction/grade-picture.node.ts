@@ -8,7 +8,6 @@ import { createInterface } from 'node:readline';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
 import { NPM_SUFFIX } from '#runtime/node/typed-commands.node.js';
-import { formatSuggestions } from '../runner/report/suggestions.js';
 import { paint, printLine, startWorker } from './grade-workers.node.js';
 
 const SESSION_TIMEOUT_MS = 2000;
@@ -37,7 +36,6 @@ for (const name of ['w1', 'w2', 'w3']) start(name);
 await (process.stdin.isTTY ? killOnEnter() : killOnce());
 for (const worker of workers.values()) worker.kill('SIGKILL');
 await client.close();
-console.log(`\nYou have finished the first lab. Try next:\n${formatSuggestions(`npm${NPM_SUFFIX}`).join('\n')}\n`);
 
 function start(name: string): void {
   const worker = startWorker('grade-worker.node.ts', name, [server.connectString, String(SESSION_TIMEOUT_MS)], () => {

@@ -107,6 +107,18 @@ test('the first run of lab 0 starts with a demo of the problem', async () => {
     [1, 1, 1, 2, 2, 2, 3, 3, 3].map((order) => `pays order ${order}`),
   );
   expect(after).toContain('Gap 00.1');
+  expect(after).not.toContain('Build Zab');
+});
+
+test('a pass of lab 0 suggests the next labs once, after its demo', async () => {
+  const first = findLab(await loadLabs(), '0');
+  onTestFinished(() => rmSync(workspace.learnerFile(first)));
+  writeFileSync(workspace.learnerFile(first), readFileSync(workspace.referenceFile(first)));
+  const { out } = await run(['0']);
+  expect(out.match(/Live demo|Build Zab/g)).toEqual(['Live demo', 'Build Zab']);
+  const lines = out.trimEnd().split('\n').slice(-3);
+  expect(lines.map((line) => /run lab (\w+)/.exec(line)?.[1])).toEqual(['7', 'capstone', '1']);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
 });
 
 test('a correct answer gets full marks and unlocks the solution', async () => {
@@ -539,7 +551,9 @@ test("the capstone's first step ends on three real servers, and the second shows
   expect(out.match(/on server \d: replicated/g)).toHaveLength(3);
   expect((await run(['capstone', 'hint'])).out).toContain('Step 2  Power loss');
   expect((await run([])).out).toContain('step 2 of 10');
-  expect((await run(['capstone'])).out).not.toContain('real servers');
+  const repeated = (await run(['capstone'])).out;
+  expect(repeated).not.toContain('real servers');
+  expect(repeated).toContain('npm run lab 33 picture');
 
   writeFileSync(workspace.learnerFile(capstone), answers[7]?.text ?? '');
   expect((await run([])).out).toMatch(/33 .*changed since graded/);

@@ -7,6 +7,7 @@ import { type GradeResult, hasFailure } from '../grading/result.js';
 import { unwrittenGaps } from '../grading/unwritten.js';
 import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { type Lab, LabError, NotGradedError, projectWorkspace, readTextOrEmpty } from '../project.node.js';
+import { AFTER_FIRST_LAB } from '../report/suggestions.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import type { Theme } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
@@ -44,6 +45,7 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
     const isFirstStepDone =
       stepBefore === 1 && (currentStep(projectWorkspace, lab) ?? 1) > 1 && result.state === 'failed';
     if (isFirstStepDone || (result.state === 'passed' && hasDemo(lab))) await runDemo(lab, flags);
+    suggestNextLabs(lab, result);
   }
   process.exitCode = result.state === 'passed' || (result.state === 'partial run' && !hasFailure(result)) ? 0 : 1;
 }
@@ -126,7 +128,7 @@ async function gradeSaved(
   if (notice !== null) process.stdout.write(`${notice}\n`);
   process.stdout.write(theme.dim(`Grading ${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))} …\n`));
   try {
-    await gradeOnce(lab, flags, { runner, signal });
+    suggestNextLabs(lab, await gradeOnce(lab, flags, { runner, signal }));
   } catch (error) {
     if (signal.aborted) return;
     if (!(error instanceof NotGradedError)) throw error;
@@ -172,6 +174,14 @@ async function gradeOnce(
     return result;
   } finally {
     progress.clear();
+  }
+}
+
+function suggestNextLabs(lab: Lab, { state }: GradeResult): void {
+  if (lab.number !== '00' || state !== 'passed') return;
+  console.log('\nYou have finished the first lab. Try next:');
+  for (const { argument, name, task } of AFTER_FIRST_LAB) {
+    console.log(`  npm run lab ${argument.padEnd(8)}   ${name}: ${task}`);
   }
 }
 

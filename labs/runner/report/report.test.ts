@@ -141,16 +141,6 @@ test('after a pass, serve is suggested only for server-side labs', () => {
   expect(formatReport(passed, { ...CONTEXT, isClientSide: true }, plain)).not.toContain('lab 11 picture');
 });
 
-test('only a pass of lab 0 suggests labs, within the width of the terminal', () => {
-  const passed = result({ state: 'passed', checks: [check('u1')] });
-  const first = { ...CONTEXT, number: '0' };
-  const lines = formatReport(passed, first, plain).split('Labs to try next:\n')[1]?.trimEnd().split('\n') ?? [];
-  expect(lines.map((line) => /npm run lab (\w+)/.exec(line)?.[1])).toEqual(['7', 'capstone', '1']);
-  expect(lines[1]).toContain('Build Zab: replicate a write in about 60 lines');
-  expect(lines.filter((line) => line.length > 80)).toEqual([]);
-  expect(formatReport(passed, CONTEXT, plain) + formatReport(FAILED, first, plain)).not.toContain('Build Zab');
-});
-
 describe('an incremental report', () => {
   const passed = [check('u1'), check('s1')];
   const layers = {

@@ -21,7 +21,6 @@ import type { UnwrittenGap } from '../grading/unwritten.js';
 import { type BuildStep, topicName } from '../manifest.js';
 import { formatLabeled, formatRule, labeledWidth } from './labeled.js';
 import { formatLayerScore, LAYER_LABELS, minimalCase } from './outline.js';
-import { formatSuggestions } from './suggestions.js';
 import { type Theme, truncate, wrap } from './theme.js';
 import { formatTrace, type TraceOptions } from './trace.js';
 
@@ -193,9 +192,6 @@ function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme
       return [
         `  ${theme.good(theme.bold(sum))}. Graded file:${fits ? ' ' : '\n  '}${path}.`,
         ...(context.isDemonstration ? [] : ['', ...formatLabeled('Next', nextStepsAfterPass(context), theme)]),
-        ...(context.number === '0' && !context.isDemonstration
-          ? ['', '  Labs to try next:', ...formatSuggestions()]
-          : []),
       ];
     }
     case 'expected start': {

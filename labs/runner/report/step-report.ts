@@ -40,12 +40,13 @@ export function formatStepReport(result: GradeResult, context: ReportContext, th
 }
 
 /** All steps, and the page of the one that the failed check belongs to. */
-export function formatLadder({ gap }: CheckResult, { steps = [] }: ReportContext, theme: Theme): string {
+export function formatLadder({ gap }: CheckResult, { number, steps = [] }: ReportContext, theme: Theme): string {
   const current = stepNumberOf(gap) ?? steps.length;
   const { title, page } = steps[current - 1] as BuildStep;
   return joinLines([
     '',
     ...steps.map((step, index) => formatRung(step, index + 1, current, theme)),
+    ...(current === 2 ? ['', `  Your Zab replicates. To see it run: npm run lab ${number} picture`] : []),
     '',
     formatRule(`Step ${current}: ${title}`, theme),
     '',

@@ -4,6 +4,3 @@ export const AFTER_FIRST_LAB: readonly Readonly<Record<'argument' | 'folder' | '
   { argument: 'capstone', folder: '33-outlook', name: 'Build Zab', task: 'replicate a write in about 60 lines' },
   { argument: '1', folder: '01-data-model', name: 'The data tree', task: "follow the book's order" },
 ];
-
-export const formatSuggestions = (npm = 'npm'): string[] =>
-  AFTER_FIRST_LAB.map(({ argument, name, task }) => `    ${npm} run lab ${argument.padEnd(8)}   ${name}: ${task}`);
