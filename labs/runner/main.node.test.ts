@@ -12,7 +12,7 @@ import { readReleasedAnswers } from './migration/released-answers.node.js';
 import { fileNamesOf } from './migration/releases.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace } from './project.node.js';
 import { readStepAnswers, readWrongAnswers } from './verify/known-answers.node.js';
-import { isCurrentFilePassing } from './workspace/progress.node.js';
+import { isCurrentFilePassing, saveProgress } from './workspace/progress.node.js';
 
 // Some tests grade a whole class, and a busy machine may take minutes to use up a CPU limit.
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
@@ -549,15 +549,25 @@ test("the capstone's first step ends on three real servers, and the second shows
   expect(unwrapped(out)).toMatch(/Step 2: Power loss.*the mistake.*1:1 is lost.*Invariant.*durable-ack/);
   expect(out).not.toContain('Unsafe');
   expect(out.match(/on server \d: replicated/g)).toHaveLength(3);
-  expect((await run(['capstone', 'hint'])).out).toContain('Step 2  Power loss');
+  expect(out).toMatch(/replicated.*Continue with step 2/s);
   expect((await run([])).out).toContain('step 2 of 10');
+
+  // A syntax error does not send the learner back to step 1.
+  writeFileSync(workspace.learnerFile(capstone), '}');
+  await run(['capstone']);
+  expect((await run(['capstone', 'hint'])).out).toContain('Step 2  Power loss');
+  writeFileSync(workspace.learnerFile(capstone), answers[0]?.text ?? '');
   const repeated = (await run(['capstone'])).out;
   expect(repeated).not.toContain('real servers');
   expect(repeated).toContain('npm run lab 33 picture');
 
   writeFileSync(workspace.learnerFile(capstone), answers[7]?.text ?? '');
   expect((await run([])).out).toMatch(/33 .*changed since graded/);
-  expect((await run(['capstone'])).out).toMatch(/receives NEWLEADER.*… \d+ more …\n.*\n\n +Expected/s);
+  // Nor does a regression after reaching the last step.
+  saveProgress(workspace, capstone, { gap: '33.1' });
+  const regressed = (await run(['capstone'])).out;
+  expect(regressed).not.toContain('real servers');
+  expect(regressed).toMatch(/receives NEWLEADER.*… \d+ more …\n.*\n\n +Expected/s);
   // This result is larger than a pipe's buffer.
   const json = (await run(['capstone', '--check', 't9', '--json'])).out;
   expect(json.length).toBeGreaterThan(200_000);

@@ -12,7 +12,7 @@ import { terminalTheme } from '../report/terminal.node.js';
 import type { Theme } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import { displayPath, ensureLearnerFile, hasNewStarter, requireUtf8 } from '../workspace/learner-file.node.js';
-import { currentStep, recordResult, versionsOf } from '../workspace/progress.node.js';
+import { currentStep, isOnFirstStep, recordResult, versionsOf } from '../workspace/progress.node.js';
 import { hasDemo, hasProblemDemo, runDemo, runProblemDemo } from './picture.node.js';
 import { type ReportFlags, ReportPrinter } from './report-printer.node.js';
 
@@ -32,7 +32,7 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
   }
   const isNew = ensureLearnerFile(projectWorkspace, lab);
   if (isNew && !flags.json && hasProblemDemo(lab)) await runProblemDemo(lab, flags);
-  const stepBefore = currentStep(projectWorkspace, lab) ?? 1;
+  const wasOnFirstStep = isOnFirstStep(projectWorkspace, lab);
   const result = await gradeOnce(lab, flags);
   if (flags.json) {
     process.stdout.write(
@@ -42,9 +42,10 @@ export async function run(lab: Lab, flags: RunFlags): Promise<void> {
     process.stdout.write(`\n${formatFooter(lab, isNew, terminalTheme(flags))}`);
     if (flags.fsyncMs !== undefined)
       console.log(`An experiment with an fsync of ${flags.fsyncMs} ms: no target applies, and nothing is recorded.`);
-    const isFirstStepDone =
-      stepBefore === 1 && (currentStep(projectWorkspace, lab) ?? 1) > 1 && result.state === 'failed';
+    const step = currentStep(projectWorkspace, lab) ?? 1;
+    const isFirstStepDone = wasOnFirstStep && step > 1 && result.state === 'failed';
     if (isFirstStepDone || (result.state === 'passed' && hasDemo(lab))) await runDemo(lab, flags);
+    if (isFirstStepDone) console.log(`Continue with step ${step}, whose report is above the demo.`);
     suggestNextLabs(lab, result);
   }
   process.exitCode = result.state === 'passed' || (result.state === 'partial run' && !hasFailure(result)) ? 0 : 1;

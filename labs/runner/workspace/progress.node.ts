@@ -84,8 +84,8 @@ export function recordResult(workspace: Workspace, lab: Lab, result: GradeResult
     points: isFullRun ? Math.max(previous.points, result.points) : previous.points,
     ...(isFullRun && result.obstacle === null && { bests: withNewBests(previous.bests ?? {}, result.checks) }),
     hasPassed: previous.hasPassed || result.state === 'passed',
-    // A passing partial run does not prove that the previous failure is fixed.
-    gap: isFullRun ? gap : (gap ?? previous.gap),
+    // Neither a partial run nor a file that does not load proves that the previous failure is fixed.
+    gap: result.state === 'passed' ? null : (gap ?? previous.gap),
   });
 }
 
@@ -121,6 +121,12 @@ export function gradeOfFile(workspace: Workspace, lab: Lab): Grade | null {
 /** The capstone's step at which the last grading stopped; null for any other result. */
 export const currentStep = (workspace: Workspace, lab: Lab): number | null =>
   stepNumberOf(readProgress(workspace, lab).gap ?? '');
+
+/** Whether the capstone's first step is still to be passed. */
+export function isOnFirstStep(workspace: Workspace, lab: Lab): boolean {
+  const { gap, hasPassed } = readProgress(workspace, lab);
+  return !hasPassed && (gap === null || stepNumberOf(gap) === 1);
+}
 
 /** Whether the current contents of the file have passed all checks. */
 export const isCurrentFilePassing = (workspace: Workspace, lab: Lab): boolean =>
