@@ -172,7 +172,7 @@ export class ModelLeaderHost implements LeaderHost {
     const below = [...term.acceptedEpochs].flatMap(([id, accepted]) => (accepted < epoch ? [id] : []));
     ensemble.require('fresh-epoch', below.includes(server.id) && ensemble.isQuorum(below), () => [
       'an epoch above the accepted epochs of a quorum that includes the leader',
-      `epoch ${epoch}, when the leader knows ${[...term.acceptedEpochs].map(([id, each]) => `${each} at server ${id}`).join(', ')}`,
+      `epoch ${epoch}, when the leader knows only of ${[...term.acceptedEpochs].map(([id, each]) => `server ${id} (accepted ${each})`).join(' and ')}`,
     ]);
     if (ensemble.servers.some(({ role }) => role?.kind === 'leader' && role.epoch === epoch))
       reach(SITUATIONS.sameEpoch);

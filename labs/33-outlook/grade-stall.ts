@@ -14,6 +14,7 @@ export function explainStall(ensemble: Ensemble, term: Term, server: Server, ser
   const firstCause = (explain: (follower: Server) => string | undefined): string | undefined =>
     [...followers.filter((each) => each === server), ...followers].map(explain).find(Boolean);
   if (!leader.isServing) {
+    if (followers.length === 0) return 'the leader is a quorum by itself, but is still waiting for a follower';
     const step = hasCompletedDiscovery(term) ? 'acknowledged NEWLEADER' : 'promised the epoch';
     return (
       firstCause((each) => explainHandshake(term, each)) ?? `a quorum has ${step}, but the leader is still waiting`
