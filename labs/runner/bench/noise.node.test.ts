@@ -17,6 +17,7 @@ const BURSTS = `(function burst() {
 const labs = await loadLabs();
 const lab = findLab(labs, '06');
 const workspace = copyWorkspace(labs);
+const runs: { yours: number[]; reference: number[] }[] = [];
 let background: InteractiveProcess[] = [];
 
 beforeAll(() => {
@@ -29,10 +30,26 @@ afterAll(async () => {
   workspace[Symbol.dispose]();
 });
 
-test.each(Array.from({ length: 10 }, (_, index) => index + 1))('identical files are level in run %d', async () => {
-  const options = { withApache: false, rounds: 6, seconds: 0.5, onProgress: () => {} };
-  const { columns } = await runBench(workspace, lab, LAB_WORKLOADS[lab.number] as LabWorkload, options);
-  const [yours = [], reference = []] = columns.map(({ rounds }) => rounds.map(({ opsPerSecond }) => opsPerSecond));
-  const ratio = ratioOf(yours, reference);
-  expect(isLevel(verdictOf(ratio)), JSON.stringify({ ratio, yours, reference })).toBe(true);
+// Each run has its own hook, because together they can exceed the time limit for one.
+for (let run = 0; run < 10; run++) {
+  beforeAll(async () => {
+    const options = { withApache: false, rounds: 6, seconds: 0.5, onProgress: () => {} };
+    const { columns } = await runBench(workspace, lab, LAB_WORKLOADS[lab.number] as LabWorkload, options);
+    const [yours = [], reference = []] = columns.map(({ rounds }) => rounds.map(({ opsPerSecond }) => opsPerSecond));
+    runs.push({ yours, reference });
+  });
+}
+
+// A 99% interval misses at least once in ten runs with a probability of 10%, but twice with only 0.4%.
+test('identical files are level in at least nine of ten runs', () => {
+  const level = runs.filter(({ yours, reference }) => isLevel(verdictOf(ratioOf(yours, reference))));
+  expect(level.length, JSON.stringify(runs)).toBeGreaterThanOrEqual(9);
+});
+
+test('the rounds of all runs together show no bias, which the noise of one run could hide', () => {
+  const ratio = ratioOf(
+    runs.flatMap(({ yours }) => yours),
+    runs.flatMap(({ reference }) => reference),
+  );
+  expect(isLevel(verdictOf(ratio)), JSON.stringify(ratio)).toBe(true);
 });
