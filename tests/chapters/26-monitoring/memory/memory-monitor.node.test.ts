@@ -16,11 +16,11 @@ const folder = suiteDirectory();
 const HEAP_WARNING = /the heap is at \d+% \(\d+ of 48 MiB\).*NODE_OPTIONS=--max-old-space-size=96/;
 const pathOf = (i: number): string => `/${i}`.padEnd(4000, 'ñ€');
 
-const start = (heapMebibytes: number, name: string): Promise<ZoowalkProcess> =>
+const start = (heapMebibytes: number, name: string, ...flags: string[]): Promise<ZoowalkProcess> =>
   startZoowalkProcess({
     dataDir: join(folder, name),
     config: { forceSync: 'no' },
-    program: [`--max-old-space-size=${heapMebibytes}`, ...programArguments()],
+    program: [`--max-old-space-size=${heapMebibytes}`, ...flags, ...programArguments()],
   });
 
 const connect = (server: ZoowalkProcess): Promise<RawSession> => openSession(server.port, { timeoutMs: 40_000 });
@@ -35,7 +35,10 @@ test('a filling heap causes a warning, and a restart with too small a heap exits
   expect(Number(/zk_heap_used_bytes\t(\d+)/.exec(mntr)?.[1])).toBeGreaterThan(24 * 0x10_0000);
   await server.kill();
 
-  await expect(start(32, 'full')).rejects.toThrow(
+  // The default young generation can overflow this heap between two measurements, so V8 may abort after the advice.
+  await expect(start(32, 'full')).rejects.toThrow(/the process exited[\s\S]*NODE_OPTIONS=--max-old-space-size=64/);
+  // A small one fills it gradually, as happens to a heap of a realistic size.
+  await expect(start(32, 'full', '--max-semi-space-size=1')).rejects.toThrow(
     /the process exited with 1\n[\s\S]*the data does not fit in memory.*NODE_OPTIONS=--max-old-space-size=64/,
   );
 });
