@@ -5,7 +5,8 @@
  *     <Steps to={4} />
  *     <Steps />
  *
- * Each `<Steps>` continues where the previous one ended. `<Step tour="write" number={14} />` shows one step by itself.
+ * Each `<Steps>` continues where the previous one ended. In a lesson, `<Step tour="write" number={14} />` lists our
+ * function for that step, and offers Apache's stop. `file` and `symbol` name another function, as in a code fence.
  * A page imports only the components that it uses, so the other pages do not download them.
  */
 import { dirname, join, relative } from 'node:path';
@@ -63,7 +64,7 @@ export default function remarkTraces() {
       }
       blocks.splice(start, end - start, tour(trace, blocks.slice(start + 1, end)), ...questionOf(trace));
     }
-    if (singles.length > 0) blocks.push(importOf('Step'));
+    if (singles.length > 0) blocks.push(importOf('LessonStep'));
     if (tours.length > 0) blocks.push(...['Trace', 'Steps', 'Question'].map(importOf));
   };
 }
@@ -132,10 +133,12 @@ function singleStep(trace: TourTrace, tag: Tag, page: VFile): RootContent {
   const number = attribute(tag, 'number');
   const data = stepDataOf(trace, number);
   const ours = trace.steps.find((each) => each.number === number)?.ours;
-  // A lesson's prose discusses our method, so a printed page needs it too. remark-snippets.ts fills this fence.
-  const meta = ours ? `file=${relative(dirname(page.path), join(project, ours.path))} symbol=${ours.symbol}` : null;
+  const file = attribute(tag, 'file') || (ours && relative(dirname(page.path), join(project, ours.path)));
+  const symbol = attribute(tag, 'symbol') || ours?.symbol;
+  // remark-snippets.ts fills this fence.
+  const meta = `file=${file} symbol=${symbol}`;
   const listing: RootContent = { type: 'code', lang: 'ts', meta, value: '', position: tag.position };
-  return element('Step', { 'data-step': JSON.stringify(data) }, meta === null ? [] : [listing]);
+  return element('LessonStep', { 'data-step': JSON.stringify(data) }, file ? [listing] : []);
 }
 
 /** Consecutive steps that differ only in their processes and captions become one item. */

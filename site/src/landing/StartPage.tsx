@@ -25,7 +25,7 @@ export default function StartPage({ data }: { readonly data: LandingData }): Rea
             We ran Apache ZooKeeper's unmodified Java under a debugger, and set each step beside our TypeScript. This is
             the moment at which a write commits.
           </p>
-          <Step data-step={JSON.stringify(data.step)} />
+          <Step {...data.step} />
         </section>
 
         <section>

@@ -15,8 +15,17 @@ import Excerpt from './Excerpt';
 import styles from './sides.module.css';
 
 const PHONE_ROOM: Room = { columns: 44, rows: 24 };
+/** The width of a lesson's text. */
+const LESSON_ROOM: Room = { ...JAVA_ROOM, columns: 92 };
 
-export default function Sides({ trace, number }: { readonly trace: string; readonly number: string }): ReactNode {
+interface Props {
+  readonly trace: string;
+  readonly number: string;
+  /** Leaves ours out, because the page lists it already. */
+  readonly isApacheOnly: boolean;
+}
+
+export default function Sides({ trace, number, isApacheOnly }: Props): ReactNode {
   const data = useData<PlayerTrace>(`traces/${trace}`);
   const isNarrow = useWindowSize() === 'mobile';
   const [tab, setTab] = useState<string>();
@@ -30,11 +39,19 @@ export default function Sides({ trace, number }: { readonly trace: string; reado
     );
   const step = data.steps.find((each) => each.number === number) as PlayerStep;
   const { apache, apacheListing, ourListing } = step;
+  const wideRoom = isApacheOnly ? LESSON_ROOM : JAVA_ROOM;
   const left =
     apache && apacheListing ? (
-      <Apache {...apache} listing={apacheListing} room={isNarrow ? PHONE_ROOM : JAVA_ROOM} />
+      <Apache {...apache} listing={apacheListing} room={isNarrow ? PHONE_ROOM : wideRoom} />
     ) : (
       <p className={styles.none}>Apache has no such step.</p>
+    );
+  if (isApacheOnly)
+    return (
+      <>
+        <div className={styles.alone}>{left}</div>
+        <Footer {...step} ours={null} />
+      </>
     );
   const right = ourListing ? (
     <Ours
@@ -138,7 +155,7 @@ function Footer({ apache, ours }: PlayerStep): ReactNode {
               <div key={depth}>{url === null ? `${name}:${line}` : <Link to={url}>{`${name}:${line}`}</Link>}</div>
             ))}
           </pre>
-          <pre>{ours && ['Zoowalk', ...ours.stack].join('\n')}</pre>
+          {ours && <pre>{['Zoowalk', ...ours.stack].join('\n')}</pre>}
         </div>
       </details>
       <p>

@@ -14,12 +14,14 @@ interface Props {
   readonly isOpen: boolean;
   /** Whether the reader has asked for this step. Otherwise its code loads when the reader scrolls to it. */
   readonly isNamed?: boolean;
+  readonly isApacheOnly?: boolean;
   readonly captionId?: string;
   /** The controls beside the caption. */
   readonly children: ReactNode;
 }
 
-export default function StepBody({ trace, step, isOpen, isNamed = false, captionId, children }: Props): ReactNode {
+export default function StepBody(props: Props): ReactNode {
+  const { trace, step, isOpen, isNamed = false, isApacheOnly = false, captionId, children } = props;
   return (
     <>
       <div className={styles.head}>
@@ -27,7 +29,11 @@ export default function StepBody({ trace, step, isOpen, isNamed = false, caption
         <Caption step={step} id={captionId} />
         {children}
       </div>
-      {isOpen && <Code trace={trace} number={step.numbers[0]} isNamed={isNamed} />}
+      {isOpen && (
+        <WhenInView isNamed={isNamed}>
+          <Sides trace={trace} number={step.numbers[0]} isApacheOnly={isApacheOnly} />
+        </WhenInView>
+      )}
       <Details step={step} />
     </>
   );
@@ -95,13 +101,7 @@ function Details({ step: { apache, ours, difference } }: { readonly step: StepTe
   );
 }
 
-interface CodeProps {
-  readonly trace: string;
-  readonly number: string;
-  readonly isNamed: boolean;
-}
-
-function Code({ trace, number, isNamed }: CodeProps): ReactNode {
+function WhenInView({ isNamed, children }: { readonly isNamed: boolean; readonly children: ReactNode }): ReactNode {
   const container = useRef<HTMLDivElement>(null);
   const [isInView, setInView] = useState(false);
   const [isWanted, setWanted] = useState(isNamed);
@@ -113,8 +113,8 @@ function Code({ trace, number, isNamed }: CodeProps): ReactNode {
   }, []);
   const placeholder = <p className={styles.placeholder}>The code is loading …</p>;
   return (
-    <div ref={container} className={styles.code} data-step-in-view={isInView || undefined}>
-      <Suspense fallback={placeholder}>{isWanted ? <Sides trace={trace} number={number} /> : placeholder}</Suspense>
+    <div ref={container} className={styles.code}>
+      <Suspense fallback={placeholder}>{isWanted ? children : placeholder}</Suspense>
     </div>
   );
 }
