@@ -75,10 +75,9 @@ export function planSync(
   // The leader's log does not reach back far enough.
   if (commonTxn === undefined) return { kind: 'snap' };
   if (commonTxn.zxid === learnerZxid || isEpochStart(learnerZxid)) return { kind: 'diff', missing };
-  // The learner has transactions that the leader lacks, so they were never committed. Zab would always allow TRUNC
-  // here, but if the histories continue in different epochs, Apache's leader does not trust the learner to have
-  // `commonTxn`. The second condition is only defensive: within an epoch, zxids are consecutive, so none is missing.
+  // The learner has transactions that the leader lacks, so they were never committed.
   const [firstMissing] = missing;
+  // Zab would always allow TRUNC, but Apache's leader does not follow it with transactions from another epoch.
   if (firstMissing === undefined || epochOf(firstMissing.zxid) === epochOf(learnerZxid)) {
     return { kind: 'trunc', truncZxid: commonTxn.zxid, missing };
   }
