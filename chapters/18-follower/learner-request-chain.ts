@@ -173,8 +173,8 @@ export class LearnerRequestChain implements RequestChain {
     if (oldest?.session.id !== header.clientId || oldest.xid !== header.cxid) return null;
     // Zoowalk only: an expiry has cxid 0, which some clients also use for their first request.
     if (body.type === OpCode.closeSession && oldest.operation.opcode !== OpCode.closeSession) return null;
-    // Zoowalk only: the leader answers in order, so a write cannot complete before its client's earlier `sync`. This is
-    // the rejection of a late write from the client's previous connection, which used the same xid.
+    // Zoowalk only: the leader answers in order, so a write cannot complete before its client's earlier `sync`. What
+    // has arrived is then the rejection of a late write with the same xid, from the client's previous connection.
     if (oldest.requester?.order.isNext(oldest) === false) return null;
     this.forwardedWrites.shift();
     return oldest;
