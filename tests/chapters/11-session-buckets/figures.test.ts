@@ -79,18 +79,29 @@ describe('the queue', () => {
     TEXT.says`touches its session ${formatThousands(touches)} times and moves it ${visited.size - 1} times`;
   });
 
+  test('a touch that leaves w2 in its bucket, and one that moves it', () => {
+    const { queue } = bucketsAt(FIRST_PINGS_MS.w3);
+    const bucketAfterTouch = (nowMs: number): [number, string] => {
+      queue.update('w2', TIMEOUT_MS, nowMs);
+      const [dueMs = 0, names = []] = queue.entries().find(([, each]) => each.has('w2')) ?? [];
+      return [dueMs / 1000, formatNames([...names].filter((name) => name !== 'w2'))];
+    };
+    TEXT.says`at 1.95 seconds, its new deadline still rounds to ${bucketAfterTouch(1950)[0]},`;
+    const [due, others] = bucketAfterTouch(3900);
+    TEXT.says`at 3.9 seconds does move it, to the bucket at ${due}, where it joins ${others}.`;
+  });
+
   test('polling after a clock jump', () => {
-    const queue = new ExpiryQueue<string>(TICK_MS, 0);
-    for (const [name, dueMs] of Object.entries({ w1: 8000, w2: 10_000, w3: 24_000 })) queue.update(name, dueMs - 1, 0);
-    const nowMs = 13_000;
+    const nowMs = 11_000;
+    const { queue } = bucketsAt(nowMs);
+    queue.expireDue(4000, () => expect.unreachable());
     const polls: string[] = [];
     while (queue.waitMs(nowMs) === 0) polls.push(formatNames(queue.poll(nowMs)));
-    const bucketAt = (index: number): string => formatThousands((index + 1) * TICK_MS);
-    const expired = polls.flatMap((names, index) => (names ? [`${names} from bucket ${bucketAt(index)}`] : []));
-    const polled = `${polls.length} buckets from ${bucketAt(0)} to ${bucketAt(polls.length - 1)}`;
-    TEXT.says`wakes up at ${formatThousands(nowMs)} ms, it polls the ${polled}, and gets ${expired.join(' and ')}.`;
-    const waitMs = queue.waitMs(nowMs);
-    TEXT.says`waits ${formatThousands(waitMs)} ms for the bucket at ${formatThousands(nowMs + waitMs)}.`;
+    expect(polls).toEqual(['', '`w1`', '']);
+    const [first, second, third] = polls.map((_, index) => (4000 + (index + 1) * TICK_MS) / 1000);
+    TEXT.says`At ${nowMs / 1000} seconds, \`expireDue\` polls the buckets at ${first}, ${second} and ${third}, and
+      reports ${polls[1]} from the second.`;
+    expect(nowMs + queue.waitMs(nowMs)).toBe(12_000);
   });
 });
 
