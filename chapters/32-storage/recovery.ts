@@ -113,7 +113,7 @@ export function loadNewestSnapshot(
     try {
       return { ...files.load(file), skipped: snapshots.slice(0, index) };
     } catch (error) {
-      // Zoowalk only: any other error does not show that the snapshot is safe to skip.
+      // Any other error does not show that the snapshot is safe to skip.
       if (!(error instanceof RecoveryError)) throw error;
       log.warn(`skipping an unusable snapshot: ${error.message}`);
     }

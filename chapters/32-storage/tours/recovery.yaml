@@ -49,7 +49,7 @@ steps:
       show: { file: snap.path, candidates: snapList.size }
       marks:
         - { at: 77 findNValidSnapshots, note: 'The files that look finished, newest first.' }
-        - { at: 110 IOException, note: 'A corrupt file is only logged, and the loop tries the next.' }
+        - { at: 110 IOException, note: 'Only this kind of error is logged and leads to the next file.' }
         - { at: 117 lastProcessedZxid, note: "The tree's zxid comes from the file's name, whatever the file holds." }
       folds:
         - { at: 78 snapList, lines: 6 }
