@@ -75,7 +75,7 @@ export function planSync(
   // The leader's log does not reach back far enough.
   if (commonTxn === undefined) return { kind: 'snap' };
   if (commonTxn.zxid === learnerZxid || isEpochStart(learnerZxid)) return { kind: 'diff', missing };
-  // The learner has transactions that the leader lacks, so they were never committed.
+  // The learner has transactions that are not in the committed history.
   const [firstMissing] = missing;
   // Zab would always allow TRUNC, but Apache's leader does not follow it with transactions from another epoch.
   if (firstMissing === undefined || epochOf(firstMissing.zxid) === epochOf(learnerZxid)) {
