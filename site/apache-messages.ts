@@ -162,7 +162,7 @@ const quorum: readonly ApacheMessage[] = [
       '`Connection refused` means that the peer is not running, or listens only on loopback because its own name resolves to 127.0.0.1 or 127.0.1.1. A timeout or `No route to host` suggests a firewall, and `UnknownHostException` DNS.',
     remedy:
       'Check the address in the peer\'s log line "my election bind port". Correct its name, or set `quorumListenOnAllIPs=true`. Open ports 2888 and 3888 in both directions. On Kubernetes, set `publishNotReadyAddresses` on the headless service.',
-    section: '15-fast-leader-election#election-connections-quorumcnxmanager',
+    section: '15-fast-leader-election/deeper#election-connections-quorumcnxmanager',
   },
   {
     id: 'smaller-server-id',
@@ -176,7 +176,7 @@ const quorum: readonly ApacheMessage[] = [
       'A firewall allows only one direction, the peer has an outdated address for this server, or, in older releases, this server advertises `0.0.0.0`.',
     remedy:
       'Read the log of the peer with the higher ID. Use real names in all server lines, with `quorumListenOnAllIPs=true` if necessary.',
-    section: '15-fast-leader-election#election-connections-quorumcnxmanager',
+    section: '15-fast-leader-election/deeper#election-connections-quorumcnxmanager',
   },
   {
     id: 'notification-timeout',
@@ -185,7 +185,7 @@ const quorum: readonly ApacheMessage[] = [
       'A LOOKING server has received no vote, and doubles its wait, up to 60 seconds. While this repeats, the server has no leader and serves no clients.',
     causes: 'Fewer than a quorum of servers are running, or they [cannot reach each other](#cannot-open-channel).',
     remedy: 'Start the missing servers, and check that all have the same server lines and different IDs.',
-    section: '15-fast-leader-election#timeouts-and-retransmission',
+    section: '15-fast-leader-election/deeper#timeouts-and-retransmission',
     story: 'latest-history',
   },
   {
@@ -200,7 +200,7 @@ const quorum: readonly ApacheMessage[] = [
       'An election connection closed, and its two threads are ending. This is harmless when a peer restarts, because writes use another connection.',
     causes: 'The peer stopped or replaced the connection, or a firewall or proxy dropped it for being idle.',
     remedy: 'If no server restarted, set `tcpKeepAlive=true`, and keep proxies away from the election port.',
-    section: '15-fast-leader-election#election-connections-quorumcnxmanager',
+    section: '15-fast-leader-election/deeper#election-connections-quorumcnxmanager',
   },
   {
     id: 'election-port-bind',
@@ -732,7 +732,7 @@ const client: readonly ApacheMessage[] = [
       'The server rejected the ACL in a `create` or `setACL`. Usually, it uses the scheme `auth`, as `CREATOR_ALL_ACL` does, on a connection that has not authenticated.',
     causes: 'The list may also be empty, or have an unknown scheme or a malformed ID.',
     remedy: 'Authenticate first. If you rely on SASL, check that [the login succeeded](#auth-failed).',
-    section: '03-acl#validating-a-new-acl',
+    section: '03-acl/deeper#validating-a-new-acl',
   },
   {
     id: 'no-node',

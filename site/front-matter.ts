@@ -6,7 +6,6 @@ import {
   type Chapter,
   type ChapterPage,
   chapterOf,
-  chapters,
   chapterUrl,
   evening,
   labEditorUrl,
@@ -19,6 +18,7 @@ import {
   zabSteps,
 } from './book';
 import movedSections from './moved-sections.json';
+import { teachingOrder } from './reading-routes';
 import { previewOf } from './src/preview-image';
 import { EVENING, EVENING_URL, labStep, tourStep } from './src/routes/steps';
 
@@ -39,7 +39,9 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
   if (path.startsWith('labs/')) {
     const folder = basename(dirname(path));
     const lab = { editor: labEditorUrl(folder), step: labStep(folder) };
-    return { slug: labUrl(folder), sidebar_label: headingOf(content), ...lab, ...declared };
+    // The capstone leads on to its steps.
+    const pagination = folder === CAPSTONE ? {} : paginationOf(folder, path);
+    return { slug: labUrl(folder), sidebar_label: headingOf(content), ...lab, ...pagination, ...declared };
   }
   if (chapter === null) return declared;
   if (path.endsWith('/facts.md')) {
@@ -53,7 +55,7 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
   }
   return {
     ...pageFrontMatter(chapter, path),
-    ...paginationOf(path),
+    ...paginationOf(chapter.folder, path),
     ...(content.includes('<Trace ') && chapter.tour && { image: previewOf(chapter.tour.url) }),
     ...declared,
     displayed_sidebar: 'book',
@@ -76,7 +78,7 @@ function pageFrontMatter({ number, folder, label, lesson, tour, deeper }: Chapte
       title: label,
       sidebar_label: `${number} ${label}`,
       step: number,
-      movedSections: (movedSections as FrontMatter)[folder] ?? {},
+      movedSections: movedFrom(folder),
     };
   }
   const named = (page: ChapterPage): FrontMatter => ({ slug: page.url, title: `${label}: ${page.label}` });
@@ -85,16 +87,18 @@ function pageFrontMatter({ number, folder, label, lesson, tour, deeper }: Chapte
     return { ...named(tour), description, step: tourStep(number), hide_table_of_contents: true };
   }
   const description = `Incidents, engineering detail and files for chapter ${number}`;
-  return { ...named(deeper), description, step: tour ? tourStep(number) : number, isAfterStep: true };
+  const step = tour ? tourStep(number) : number;
+  return { ...named(deeper), description, step, isAfterStep: true, movedSections: movedFrom(`${folder}/deeper`) };
 }
 
-/** Previous and Next pass through each page of a chapter, although the sidebar has only the lesson. */
-function paginationOf(path: string): FrontMatter {
-  const order = [routesPage, ...chapters.flatMap(({ pages }) => pages.map(({ file }) => file)), ...appendices].map(
-    pageId,
-  );
-  const index = order.indexOf(pageId(path));
-  return { pagination_prev: order[index - 1], pagination_next: order[index + 1] };
+const movedFrom = (page: string): unknown => (movedSections as FrontMatter)[page] ?? {};
+
+/** Previous and Next lead from lesson to lesson. A chapter's other pages and its lab lie between its lesson and the next. */
+function paginationOf(folder: string, path: string): FrontMatter {
+  const order = [routesPage, ...teachingOrder.map(({ lesson }) => lesson.file), ...appendices].map(pageId);
+  const index = 1 + teachingOrder.findIndex((chapter) => chapter.folder === folder);
+  const isLesson = order[index] === pageId(path);
+  return { pagination_prev: order[isLesson ? index - 1 : index], pagination_next: order[index + 1] };
 }
 
 /** Returns the first heading, without Markdown formatting. */

@@ -1,6 +1,6 @@
 /** The orders in which to read the book. A test checks that each step comes after its prerequisites. */
-import { chapters, labs, zabSteps } from './book';
-import { EVENING, labStep, type Route, tourStep } from './src/routes/steps';
+import { type Chapter, chapters, labs, zabSteps } from './book';
+import { EVENING, labStep, type Route, stepIdsOf, tourStep } from './src/routes/steps';
 
 const hasLab = (number: string): boolean => labs.some((lab) => lab.number === number);
 
@@ -57,3 +57,9 @@ export const readingRoutes: readonly Route[] = [
     ],
   },
 ];
+
+/** The chapters in the order of "In depth", which Next follows for a reader without a route. */
+export const teachingOrder: readonly Chapter[] = readingRoutes
+  .filter(({ id }) => id === 'depth')
+  .flatMap(stepIdsOf)
+  .flatMap((id) => chapters.filter(({ number }) => number === id));

@@ -15,7 +15,7 @@ function hasAnchor(path: string, anchor: string): boolean {
 }
 
 const released = Object.entries(releasedSections).flatMap(([folder, anchors]) => {
-  const moved = movedSections[folder as keyof typeof movedSections];
+  const moved = movedSections[folder as keyof typeof movedSections] ?? {};
   const forwarded = Object.keys(moved).filter((anchor) => !anchor.endsWith('*'));
   return [...new Set([...anchors.split(' '), ...forwarded])].map((anchor) => ({
     page: folder === 'one-evening' ? '/one-evening' : chapterUrl(folder),
@@ -26,7 +26,7 @@ const released = Object.entries(releasedSections).flatMap(([folder, anchors]) =>
 const moves = released.flatMap(({ target, ...link }) => (target === null ? [] : { ...link, target }));
 
 describeSite('former anchors', (site) => {
-  test('each released anchor is either in its lesson or forwarded', () => {
+  test('each released anchor is either on its page or forwarded', () => {
     const wrong = released.filter(({ page, anchor, target }) => hasAnchor(page, anchor) === (target !== null));
     expect(wrong, 'add or remove these in site/moved-sections.json').toEqual([]);
   });
@@ -47,6 +47,13 @@ describeSite('former anchors', (site) => {
   test('a link to a section that became a page opens that page', async () => {
     await site.visit('/one-evening/#watches', {}, async (page) => {
       await page.getByRole('heading', { level: 1, name: 'Watches' }).waitFor();
+    });
+  });
+
+  test('a link to an outage in "Going deeper" opens it in the lesson', async () => {
+    const anchor = '#a-zxid-overflow-costs-hbase-its-region-servers';
+    await site.visit(`/chapters/17-leader/deeper/${anchor}`, {}, async (page) => {
+      await page.waitForURL(`**/17-leader/${anchor}`);
     });
   });
 

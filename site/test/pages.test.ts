@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { chapterPage } from '../../scripts/site/read.node.js';
 import { TEST_BASE_URL, testBuildDirectory } from '../../scripts/site/test-build.node.js';
 import { isExhaustive } from '../../tests/harness/test-seed.node.js';
+import { chapters } from '../book.js';
 import { readData } from '../generate/output.js';
 import { repositoryUrl } from '../repository.js';
 import { type ApiPage, dataNameOf } from '../src/reference/viewer/page-format.js';
@@ -118,6 +119,19 @@ describeSite('every kind of page', (site) => {
       });
     });
   }
+});
+
+describeSite('a lesson', (site) => {
+  const viewport = { width: 1366, height: 768 };
+  const lessons = chapters.map(({ lesson }) => lesson.url);
+
+  test.each(isExhaustive ? lessons : ['/chapters/29-zab'])("%s fits 20 of a laptop's screens", async (path) => {
+    await site.visit(path, { viewport }, async (page) => {
+      await startSimulations(page);
+      const heightPx = await page.evaluate(() => document.documentElement.scrollHeight);
+      expect(heightPx / viewport.height, 'move reference material to deeper.mdx').toBeLessThanOrEqual(20);
+    });
+  });
 });
 
 describeSite('navigation', (site) => {

@@ -1,6 +1,9 @@
 /** Tests the routes through the book: their order, their times, and how a reader follows one. */
+import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
+import { chapters, pageId, project } from '../book.js';
+import { frontMatterOf } from '../front-matter.js';
 import { labData } from '../plugins/lab-editor.js';
 import { routesData } from '../plugins/reading-routes.js';
 import { readingMinutes } from '../plugins/reading-time.js';
@@ -29,6 +32,18 @@ test.each(routes)('each step of the route $id comes after its prerequisites', (r
 
 test('the route in depth has every lesson, tour and lab once', () => {
   expect(['evening', ...ZAB_IDS, ...stepIdsOf(depth)].sort()).toEqual(steps.map(({ id }) => id).sort());
+});
+
+test('Next leads through every lesson once, after its prerequisites', () => {
+  const read: string[] = [];
+  for (let chapter = chapters[0]; chapter; ) {
+    expect(read).toEqual(expect.arrayContaining([...chapter.prerequisites]));
+    expect(read).not.toContain(chapter.number);
+    read.push(chapter.number);
+    const next = frontMatterOf(join(project, chapter.lesson.file), '', {}).pagination_next;
+    chapter = chapters.find(({ lesson }) => pageId(lesson.file) === next);
+  }
+  expect(read).toHaveLength(34);
 });
 
 test("Build Zab needs only the evening and lab 00, and only the capstone's editor gets its pages", async () => {
@@ -202,14 +217,29 @@ describeSite('following a route', (site) => {
     });
   });
 
+  test('without a route, Next leads from lesson to lesson, past a tour and a lab that are offered', async () => {
+    await site.visit('/chapters/14-leader-election', {}, async (page) => {
+      const offers = page.getByRole('navigation', { name: 'More of this chapter' }).getByRole('link');
+      await goOn(page, '/chapters/17-leader');
+      await goOn(page, '/chapters/15-fast-leader-election');
+      await offers.filter({ hasText: 'Tour 15' }).click();
+      await page.locator('[data-tour="election"]').waitFor();
+      expect(await offers.allTextContents()).toEqual([expect.stringMatching(/^Optional \(.+\)Lab 15/)]);
+      await offers.click();
+      await page.getByLabel('I have finished this lab').waitFor();
+      expect(await offers.count()).toBe(0);
+      await goOn(page, '/chapters/29-zab');
+      await goOn(page, '/chapters/16-leader-follower-sync');
+      await page.locator('.pagination-nav__link--prev[href$="/29-zab/"]').waitFor();
+    });
+  });
+
   test('a page that is not on the route offers the first unfinished step', async () => {
     await site.visit('/routes', {}, async (page) => {
       await chooseWeek(page);
       await page.locator('[data-route="week"]').getByLabel('I have finished 00 Introduction').check();
       await page.locator('.menu__link', { hasText: '04 Serialization' }).click();
       await page.waitForURL('**/04-serialization/');
-      await goOn(page, '/chapters/04-serialization/tour');
-      await goOn(page, '/chapters/04-serialization/deeper');
       await goOn(page, '/chapters/05-jute');
       await status(page).getByRole('link', { name: 'Tour 00' }).click();
       await page.waitForURL('**/00-introduction/tour/');

@@ -49,8 +49,18 @@ test("a single step links to its own chapter's tour", async () => {
 });
 
 test.each([
+  ['tour="write" number={14}', ['file=proposals.ts symbol=Proposals.processAck']],
+  ['tour="write" number={14} symbol="Proposals.commit"', ['file=proposals.ts symbol=Proposals.commit']],
+  ['tour="write" number={14} file="leader.ts" symbol="Leader.lead"', ['file=leader.ts symbol=Leader.lead']],
+  ['tour="stale-ack" number={11}', []],
+])('<Step %s /> lists %j', async (attributes, fences) => {
+  const [step] = (await compile(`<Step ${attributes} />`)).children;
+  expect(step).toMatchObject({ children: fences.map((meta) => ({ type: 'code', meta })) });
+});
+
+test.each([
   ['Prose.', null],
-  ['<Step tour="write" number="1a" />', ['Step']],
+  ['<Step tour="write" number="1a" />', ['LessonStep']],
   [`${WRITE}\n\n<Steps />`, ['Trace', 'Steps', 'Question']],
 ])('%j imports %j', async (text, components) => {
   expect(JSON.stringify(await compile(text)).match(/(?<=components\/trace\/)\w+/g)).toEqual(components);

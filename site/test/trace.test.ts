@@ -15,7 +15,7 @@ const LESSON = '/chapters/17-leader/';
 const PAGE = `${LESSON}tour/`;
 const LAPTOP = { width: 1366, height: 768 };
 const PHONE = { width: 375, height: 667 };
-const OTHER_CONTENT = ['.markdown > :not([data-tour], [data-step])'];
+const OTHER_CONTENT = ['.markdown > :not([data-tour], [data-lesson-step])'];
 
 const { steps } = loadTrace('write');
 const commit = steps.find(({ apache }) => apache?.stack[0].name === 'Leader.tryToCommit');
@@ -75,31 +75,45 @@ describeSite('the map of threads', (site) => {
 });
 
 describeSite('a lesson', (site) => {
-  test("downloads a step's code when it is in view, and links to the tour", async () => {
-    await site.visit(LESSON, { viewport: PHONE }, async (page) => {
-      const step = page.locator('[data-step="write"]');
-      expect(await codeRequestsOf(page)).toEqual([]);
-      expect(await page.locator(COMMIT_ID).count()).toBe(0);
-      await step.scrollIntoViewIfNeeded();
-      await step.getByRole('tab', { name: 'Zoowalk' }).click();
-      await stopIn(step, 'Zoowalk').waitFor();
-      expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(PHONE.width);
-      expect(await accessibilityProblems(page, OTHER_CONTENT)).toEqual([]);
-      await step.getByRole('link', { name: 'in the tour' }).click();
-      await page.locator(`${COMMIT_ID}[data-open]`).waitFor();
-    });
-  });
+  const commitStepOf = (page: Page): Locator => page.locator('[data-lesson-step]', { hasText: 'Proposals.processAck' });
 
-  test("prints a step's notes and our method, and hides the answer there too", async () => {
+  test.each([LAPTOP, PHONE])(
+    "opens on our function, and has Apache's in its place at $width pixels",
+    async (viewport) => {
+      await site.visit(LESSON, { viewport }, async (page) => {
+        const step = commitStepOf(page);
+        await step.scrollIntoViewIfNeeded();
+        const text = await boxOf(page.locator('.markdown > p').first());
+        const ours = step.locator('pre:visible');
+        expect(await ours.innerText()).toMatch(/^processAck\(.*this\.commit\(oldest\).*\}\s*$/s);
+        expect((await boxOf(ours)).width).toBeGreaterThan(text.width - 5);
+        expect(await codeRequestsOf(page)).toEqual([]);
+        expect(await page.locator(COMMIT_ID).count()).toBe(0);
+
+        await step.getByRole('tab', { name: "Apache's code" }).click();
+        const apaches = step.locator('[data-side="Apache"]');
+        await apaches.getByText('Commits stay in zxid order').waitFor();
+        expect((await boxOf(apaches)).width).toBeGreaterThan(text.width - 5);
+        expect(await step.innerText()).not.toContain('this.commit(');
+        expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(viewport.width);
+        expect(await accessibilityProblems(page, OTHER_CONTENT)).toEqual([]);
+        await step.getByRole('link', { name: 'in the tour' }).click();
+        await page.locator(`${COMMIT_ID}[data-open]`).waitFor();
+      });
+    },
+  );
+
+  test("prints our function and the notes on Apache's, and hides the answer there too", async () => {
     await site.visit(LESSON, {}, async (page) => {
-      const step = page.locator('[data-step="write"]');
+      const step = commitStepOf(page);
       await page.emulateMedia({ media: 'print' });
-      expect(await step.innerText()).toMatch(/Commits stay in zxid order.*this\.commit\(/s);
+      expect(await step.innerText()).toMatch(/this\.commit\(.*Commits stay in zxid order/s);
       await page.emulateMedia({ media: null });
       await page.getByLabel('hide the answers').check();
-      await step.scrollIntoViewIfNeeded();
-      await step.locator('[data-side="Zoowalk"]').getByText('You write this in lab').waitFor();
+      await step.getByText('You write this in lab').waitFor();
       expect(await step.textContent()).not.toContain('this.commit(');
+      await step.getByRole('button', { name: 'Show the answer' }).click();
+      await step.locator('pre', { hasText: 'this.commit(' }).waitFor();
     });
   });
 
@@ -109,7 +123,7 @@ describeSite('a lesson', (site) => {
   ])('has the scripts of a tour only if it shows a step: %s', async (path, hasStep) => {
     await site.visit(path, {}, async (page) => {
       const files = (await requestsOf(page)).flatMap((url) => /assets\/js\/.*/.exec(url) ?? []);
-      expect(files.some((file) => read(file).includes('data-step-in-view'))).toBe(hasStep);
+      expect(files.some((file) => read(file).includes('The code is loading'))).toBe(hasStep);
     });
   });
 });

@@ -1,6 +1,7 @@
 import Link from '@docusaurus/Link';
 import PaginatorNavLink from '@theme/PaginatorNavLink';
 import type { ReactNode } from 'react';
+import OptionalSteps from './OptionalSteps';
 import RouteStatus from './RouteStatus';
 import styles from './routes.module.css';
 import { EVENING, formatMinutes, ROUTES_URL } from './steps';
@@ -40,6 +41,7 @@ export default function NextStep({ stepId, isAfterStep = false, fallback }: Prop
           </span>
         </p>
       )}
+      {index < 0 && <OptionalSteps stepId={stepId} />}
       {index < 0 && (fallback || chosen) ? (
         fallback
       ) : (
