@@ -149,6 +149,15 @@ export class OutstandingChanges {
       // If a later transaction has changed the same node, its record stays visible.
       if (this.newest.get(record.path) === record) this.newest.delete(record.path);
     }
+    this.trim();
+  }
+
+  /**
+   * Frees the released records, which are those before `head`.
+   *
+   * @lab 12.4 helper
+   */
+  private trim(): void {
     if (this.head === this.records.length) {
       this.records.length = 0;
       this.head = 0;

@@ -177,17 +177,26 @@ export class LogReplay {
    * @lab 32.3
    */
   add(transaction: Transaction, path: string): void {
-    const { header, body, digest } = transaction;
+    const { header, digest } = transaction;
     // Skipped transactions count here too, so that the server never issues a session ID twice.
-    if (header.time > this.lastTimeMs) this.lastTimeMs = header.time;
-    if (body.type === OpCode.createSession || body.type === OpCode.closeSession)
-      recordSessionId(this.lastSessions, header.clientId);
+    this.recordTimeAndSession(transaction);
     if (header.zxid < this.firstZxid || header.zxid > this.upTo) return;
     checkNoGap(this.last, header.zxid, path);
     // Its error code is ignored. If it creates a znode that the snapshot already has, the rest of the replay corrects that.
     applyTransaction(this.data, transaction);
     this.digests.onTxnApplied(header.zxid, digest, path);
     this.count++;
+  }
+
+  /**
+   * Keeps `lastTimeMs` and `lastSessions` up to date.
+   *
+   * @lab 32.3 helper
+   */
+  private recordTimeAndSession({ header, body }: Transaction): void {
+    if (header.time > this.lastTimeMs) this.lastTimeMs = header.time;
+    if (body.type === OpCode.createSession || body.type === OpCode.closeSession)
+      recordSessionId(this.lastSessions, header.clientId);
   }
 
   /** The last zxid in the data, or null if it is unknown. */

@@ -242,7 +242,6 @@ steps:
       when: { zxid: '0x4' }
       marks:
         - { at: this.head++, note: 'Drops the record from the list.' }
-      folds: [{ at: 'this.head === this.records.length', lines: 8 }]
 
   - on: zoo1
     caption: The reply comes last, so an acknowledged write is both durable and visible.

@@ -182,7 +182,6 @@ steps:
       calls: onTxnApplied
       show: { zxid: header.zxid, logged digest: digest.treeDigest, tree's digest: this.data.tree.digest.value }
       when: { zxid: '0x4' }
-      folds: [{ at: // Skipped transactions, lines: 4 }]
     difference: A digest covers the znodes' timestamps, so the two runs have different ones.
 
   - on: zoo1
