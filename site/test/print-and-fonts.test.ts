@@ -45,35 +45,38 @@ describeSite('a printed page', (site) => {
 
 // The layout shift itself would depend on whether a word happens to end a line, and so on the page's wording.
 describeSite('the fonts', (site) => {
-  test.each([CHAPTER, '/benchmarks/'])('of %s take the same space as the fonts that they replace', async (path) => {
-    await site.visit(path, {}, async (page) => {
-      let release = (): void => {};
-      const released = new Promise<void>((resolve) => {
-        release = resolve;
+  test.each(['/chapters/02-watch/', '/benchmarks/'])(
+    'of %s take the same space as the fonts that they replace',
+    async (path) => {
+      await site.visit(path, {}, async (page) => {
+        let release = (): void => {};
+        const released = new Promise<void>((resolve) => {
+          release = resolve;
+        });
+        await page.route('**/*.woff2', (route) => released.then(() => route.continue()));
+        await page.reload({ waitUntil: 'commit' });
+        await page.locator('html[data-has-hydrated="true"]').waitFor();
+        // The total length of the lines of each kind of text: bold serif, regular serif, and sans-serif.
+        const measure = (): Promise<number[]> =>
+          page.evaluate(() =>
+            ['main :is(h1, h2)', 'main p:not(:has(*))', 'main td'].map((selector) =>
+              Array.from(document.querySelectorAll(selector), (element) => {
+                const range = document.createRange();
+                range.selectNodeContents(element);
+                return [...range.getClientRects()];
+              })
+                .flat()
+                .reduce((sum, { width }) => sum + width, 0),
+            ),
+          );
+        const before = await measure();
+        expect(await page.evaluate(() => document.fonts.status)).toBe('loading');
+        release();
+        await pageReady(page);
+        const changes = (await measure()).map((width, index) => Math.abs(width / (before[index] ?? 0) - 1));
+        await page.unrouteAll();
+        expect(Math.max(...changes), changes.join()).toBeLessThan(MAX_SIZE_CHANGE);
       });
-      await page.route('**/*.woff2', (route) => released.then(() => route.continue()));
-      await page.reload({ waitUntil: 'commit' });
-      await page.locator('html[data-has-hydrated="true"]').waitFor();
-      // The total length of the lines of each kind of text: bold serif, regular serif, and sans-serif.
-      const measure = (): Promise<number[]> =>
-        page.evaluate(() =>
-          ['main :is(h1, h2)', 'main p:not(:has(*))', 'main td'].map((selector) =>
-            Array.from(document.querySelectorAll(selector), (element) => {
-              const range = document.createRange();
-              range.selectNodeContents(element);
-              return [...range.getClientRects()];
-            })
-              .flat()
-              .reduce((sum, { width }) => sum + width, 0),
-          ),
-        );
-      const before = await measure();
-      expect(await page.evaluate(() => document.fonts.status)).toBe('loading');
-      release();
-      await pageReady(page);
-      const changes = (await measure()).map((width, index) => Math.abs(width / (before[index] ?? 0) - 1));
-      await page.unrouteAll();
-      expect(Math.max(...changes), changes.join()).toBeLessThan(MAX_SIZE_CHANGE);
-    });
-  });
+    },
+  );
 });

@@ -44,7 +44,7 @@ steps:
       at: planSync
       before: commonTxn.zxid === learnerZxid
       show: { learner zxid: learnerZxid, common zxid: commonTxn.zxid, committed zxid: leaderZxid }
-      folds: [{ at: // The learner has transactions, lines: 8 }]
+      folds: [{ at: // The learner has transactions, lines: 7 }]
 
   - on: zoo3
     caption: After DIFF, the handler queues a PROPOSAL and a COMMIT for each transaction beyond the follower's last

@@ -86,7 +86,7 @@ steps:
       at: planSync
       before: commonTxn === undefined
       show: { learner zxid: learnerZxid, common transaction: "commonTxn ?? 'none'" }
-      folds: [{ at: 'commonTxn.zxid === learnerZxid', lines: 9 }]
+      folds: [{ at: 'commonTxn.zxid === learnerZxid', lines: 8 }]
 
   - on: zoo3
     caption: The uncommitted proposal will not be in the snapshot, so the leader queues it for this follower.
