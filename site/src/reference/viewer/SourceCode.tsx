@@ -4,6 +4,7 @@ import { usePrismTheme } from '@docusaurus/theme-common';
 import clsx from 'clsx';
 import { Highlight, type RenderProps, type Token } from 'prism-react-renderer';
 import type { ComponentProps, CSSProperties, ReactNode } from 'react';
+import { mayWrapBetween } from '../../code-wrap';
 import type { SourceLink } from './page-format';
 import styles from './viewer.module.css';
 
@@ -68,8 +69,7 @@ function drawLine(
       const piece = (
         <span key={pieces.length} style={style}>
           {children}
-          {/* A chain of calls has no space at which to wrap. */}
-          {/^[.(]$/.test(children) && line[to] !== ')' && <wbr />}
+          {mayWrapBetween(children, line[to]) && <wbr />}
         </span>
       );
       pieces.push(

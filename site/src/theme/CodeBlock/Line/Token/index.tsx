@@ -1,4 +1,5 @@
-/** Lets a chain of calls wrap on a phone. It has no spaces, and would otherwise break in the middle of a name. */
+/** Keeps a listing from breaking in the middle of a name on a phone. */
+import { mayWrapBetween } from '@site/src/code-wrap';
 import type { Props } from '@theme/CodeBlock/Line/Token';
 import type { ReactNode } from 'react';
 
@@ -7,7 +8,7 @@ export default function Token({ line, token, children, ...props }: Props): React
   return (
     <span {...props}>
       {children}
-      {/^[.(]$/.test(token.content) && next?.content !== ')' && <wbr />}
+      {mayWrapBetween(token.content, next?.content) && <wbr />}
     </span>
   );
 }
