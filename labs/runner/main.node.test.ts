@@ -12,7 +12,7 @@ import { readReleasedAnswers } from './migration/released-answers.node.js';
 import { fileNamesOf } from './migration/releases.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace } from './project.node.js';
 import { readStepAnswers, readWrongAnswers } from './verify/known-answers.node.js';
-import { isCurrentFilePassing, saveProgress } from './workspace/progress.node.js';
+import { isCurrentFilePassing } from './workspace/progress.node.js';
 
 // Some tests grade a whole class, and a busy machine may take minutes to use up a CPU limit.
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
@@ -547,14 +547,18 @@ test("the capstone's first step ends on three real servers, and the second shows
   const { code, out } = await run(['capstone']);
   expect(code).toBe(1);
   expect(unwrapped(out)).toMatch(/Step 2: Power loss.*the mistake.*1:1 is lost.*Invariant.*durable-ack/);
-  expect(out).not.toContain('Unsafe');
+  expect(out).not.toMatch(/Unsafe|of 50/);
   expect(out.match(/on server \d: replicated/g)).toHaveLength(3);
   expect(out).toMatch(/replicated.*Continue with step 2/s);
   expect((await run([])).out).toContain('step 2 of 10');
 
-  // A syntax error does not send the learner back to step 1.
-  writeFileSync(workspace.learnerFile(capstone), '}');
-  await run(['capstone']);
+  // The compiler's message is all that a type error shows, although this file runs and fails a step.
+  writeFileSync(workspace.learnerFile(capstone), `${answers[0]?.text}\nconst count: number = 'three';`);
+  expect((await run(['capstone'])).out).toMatch(/^\s*Lab 33.*\s+\S types\s+0 of 50 points\s+.*does not compile/);
+  // A slip does not send the learner back to step 1, nor start its demo again.
+  writeFileSync(workspace.learnerFile(capstone), answers[0]?.text.replace('host.serve();', '') ?? '');
+  const regressed = unwrapped((await run(['capstone'])).out);
+  expect(regressed).toMatch(/Read labs\/33-outlook\/steps\/02-.* Step 1 passed before.*\(t1\).*hint 1 of 2 for step 2/);
   expect((await run(['capstone', 'hint'])).out).toContain('Step 2  Power loss');
   writeFileSync(workspace.learnerFile(capstone), answers[0]?.text ?? '');
   const repeated = (await run(['capstone'])).out;
@@ -563,15 +567,29 @@ test("the capstone's first step ends on three real servers, and the second shows
 
   writeFileSync(workspace.learnerFile(capstone), answers[7]?.text ?? '');
   expect((await run([])).out).toMatch(/33 .*changed since graded/);
-  // Nor does a regression after reaching the last step.
-  saveProgress(workspace, capstone, { gap: '33.1' });
-  const regressed = (await run(['capstone'])).out;
-  expect(regressed).not.toContain('real servers');
-  expect(regressed).toMatch(/receives NEWLEADER.*… \d+ more …\n.*\n\n +Expected/s);
+  expect((await run(['capstone'])).out).toMatch(/Step 9: .*receives NEWLEADER.*… \d+ more …\n.*\n\n +Expected/s);
   // This result is larger than a pipe's buffer.
   const json = (await run(['capstone', '--check', 't9', '--json'])).out;
   expect(json.length).toBeGreaterThan(200_000);
   expect(JSON.parse(json)).toMatchObject({ layers: { step: 'failed' } });
+});
+
+test("a teacher sees a student's step, and the student its report and the same grade", async () => {
+  const capstone = findLab(await loadLabs(), 'capstone');
+  const folder = workspace.path('zab-class');
+  mkdirSync(join(folder, 'alice'), { recursive: true });
+  // This one has points, and only its step shows that it is unsafe.
+  const text = readStepAnswers(workspace, capstone)[3]?.text ?? '';
+  for (const path of [join(folder, 'alice/zab.ts'), workspace.learnerFile(capstone)]) writeFileSync(path, text);
+  onTestFinished(() => rmSync(workspace.learnerFile(capstone)));
+  const resultsFile = workspace.path('zab-results.json');
+  await Promise.all([run(['class', folder]), run(['gradescope', '33', join(folder, 'alice'), resultsFile])]);
+  const [row] = JSON.parse(readFileSync(join(folder, 'grades.json'), 'utf8'));
+  expect(row).toMatchObject({ points: 8, step: 5, failed: 't5', violated: expect.arrayContaining(['one-leader']) });
+  expect(readFileSync(join(folder, 'grades.csv'), 'utf8')).toMatch(/grader,u1,.*,t9,referenceSimilarity,.*,step\r/);
+  const { output } = JSON.parse(readFileSync(resultsFile, 'utf8'));
+  expect(output).toMatch(/Step 5: Rival leaders.*the mistake.*8 of 50 points.*t5 violates one-leader/s);
+  expect(JSON.parse((await run(['capstone', '--json'])).out).points).toBe(8);
 });
 
 function shell(script: string, autograder: string): Promise<void> {

@@ -204,6 +204,12 @@ describeSite('a lab in the browser', (site) => {
       await button(page, /^Simulate/).click();
       const follower = page.locator('[data-scenario="capstone-ensemble"] [data-card="zoo1"]');
       await expect.poll(() => follower.textContent()).toContain('batch=7');
+      // The step survives a reload, and a slip that breaks the one before it.
+      await enterCode(page, naive?.text.replace('host.serve();', '') ?? '');
+      await page.reload();
+      expect(await runChecks(page)).toBe('Check t1 fails.');
+      expect(await page.locator('[data-regression]').textContent()).toContain('Step 1 passed before');
+      expect(await page.locator('[data-results]').textContent()).not.toMatch(/\d points/);
       await page.locator('[data-step="2"]').getByRole('link', { name: 'Power loss' }).click();
       await page.waitForURL('**/steps/02-power-loss/');
     });

@@ -3,6 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { formatSequenceDiagram } from '#simulator/diagram/sequence-diagram.js';
 import { grade } from '../grading/grade.node.js';
+import { FIRST_PLACE } from '../grading/place.js';
 import { type Failure, firstFailure, type Trace } from '../grading/result.js';
 import { copyWorkspace, LabError, readText } from '../project.node.js';
 import { selectEntries } from '../report/diagram-selection.js';
@@ -238,7 +239,7 @@ export async function checkFix(context: BugContext, loadedCase: LoadedCase): Pro
     number: String(Number(lab.number)),
     path: caseFileDisplayPath(context, loadedCase),
     source: text,
-    otherLabs: [],
+    place: FIRST_PLACE,
     gapTitles: new Map(lab.manifest.gaps.map(({ id, title }) => [id, title])),
     hints: { shown: 0, total: 0 },
     isDemonstration: true,

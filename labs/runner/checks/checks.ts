@@ -24,6 +24,7 @@ import {
   type Cost,
   isCornerCase,
   isGapCorrect,
+  isStep,
   type Timeline,
   type Trace,
 } from '../grading/result.js';
@@ -168,23 +169,19 @@ export function budget(
 }
 
 /**
- * Registers the check of the capstone's next step. It has no points and caps no grade, and only later steps wait for it.
+ * Registers the check of the capstone's next step. It has no points, but a violation in it caps the grade.
  * @param run calls `onProgress` regularly, so that a long search is not taken for a hang
  */
 export function buildStep(
   options: Pick<CheckOptions, 'name' | 'invariant'>,
   run: (attempt: Attempt, onProgress: () => void) => Promise<void>,
 ): void {
-  const gap = stepId(checks.filter(isStep).length + 1);
+  const gap = stepId(checks.filter(({ text }) => isStep(text)).length + 1);
   register('step', { ...options, gap, points: 0 }, async () => {
     const attempt = await startAttempt();
-    const error = await captureError(() => run(attempt, sendHeartbeat));
-    if (error?.thrown instanceof Mismatch) error.thrown.violated = undefined;
-    return { error };
+    return { error: await captureError(() => run(attempt, sendHeartbeat)) };
   });
 }
-
-const isStep = ({ text }: Check): boolean => text.layer === 'step';
 
 type Kind = keyof typeof ID_PREFIXES;
 const ID_PREFIXES = { step: 't', unit: 'u', simulation: 's', comparison: 'c', search: 'e', budget: 'm' } as const;
@@ -256,10 +253,8 @@ export function selectedChecks(): Check[] {
   return orderedChecks().filter(({ kind, text }) => names.includes(kind) || names.includes(text.id));
 }
 
-/** A learner needs the failing step first, and a teacher the first check that costs points. */
 function orderedChecks(): Check[] {
-  const stepRank = host().selection.keepGoing ? 2 : -1;
-  const rankOf = (check: Check): number => (isStep(check) ? stepRank : Number(isCornerCase(check.text)));
+  const rankOf = ({ text }: Check): number => (isStep(text) ? -1 : Number(isCornerCase(text)));
   return checks.toSorted((a, b) => rankOf(a) - rankOf(b));
 }
 
@@ -279,9 +274,11 @@ export async function runChecks(): Promise<void> {
 function shouldRun({ text: { id, layer, gap } }: Check, results: readonly CheckResult[]): boolean {
   const { only, keepGoing } = host().selection;
   if (only) return only.includes(id);
-  const failed = results.filter((each) => each.state !== 'passed' && (each.layer === 'step') === (layer === 'step'));
-  if (layer === 'step') return failed.length === 0;
+  const failed = results.filter(({ state }) => state !== 'passed');
+  // A step that only stalls must not hide a later one that is unsafe.
+  if (keepGoing && layer === 'step') return failed.every(({ failure }) => failure?.violated === undefined);
   if (keepGoing) return layer !== 'budget' || isGapCorrect(gap, results);
+  if (failed.some(isStep)) return false;
   if (layer === 'budget' || layer === 'corner') return failed.every((result) => result.layer === layer);
   return layer === 'unit' || !failed.some((result) => result.layer === 'unit');
 }

@@ -20,11 +20,11 @@ export async function preferUnsafeRun<T extends Outcome>(
   runSeed: (seed: number) => Promise<T>,
 ): Promise<SeededRun<T>> {
   const thrown = failed.outcome.error?.thrown;
-  if (!(thrown instanceof Mismatch) || isUnsafe(failed.outcome) || laterSeeds.length === 0) return failed;
+  if (!(thrown instanceof Mismatch) || isUnsafe(thrown) || laterSeeds.length === 0) return failed;
   let failures = 0;
   for (const seed of laterSeeds) {
     const outcome = await runSeed(seed);
-    if (isUnsafe(outcome)) return { seed, outcome };
+    if (isUnsafe(outcome.error?.thrown)) return { seed, outcome };
     if (outcome.error !== null && ++failures === MAX_FURTHER_FAILURES) break;
   }
   // The report shows the output of the latest run.
@@ -32,5 +32,4 @@ export async function preferUnsafeRun<T extends Outcome>(
   return outcome.error === null ? failed : { seed: failed.seed, outcome };
 }
 
-const isUnsafe = ({ error }: Outcome): boolean =>
-  error?.thrown instanceof Mismatch && error.thrown.violated !== undefined;
+export const isUnsafe = (thrown: unknown): boolean => thrown instanceof Mismatch && thrown.violated !== undefined;

@@ -18,6 +18,7 @@ const row = (student: string, change: Partial<GradeRow> = {}): GradeRow => ({
   violated: [],
   seconds: 1.5,
   seeds: null,
+  step: null,
   grader: 'zoowalk 1.0.0',
   checks: [],
   ...NO_SIMILARITY,
@@ -32,13 +33,13 @@ const row = (student: string, change: Partial<GradeRow> = {}): GradeRow => ({
 test('a check that did not run has an empty cell, and a failed check has 0', () => {
   const checks = [check('u1', 'passed'), check('s1', 'failed'), check('b1', 'not run')];
   const rows = [
-    row('alice', { points: 2, checks, referenceSimilarity: 35, closestStudent: 'eve', closestSimilarity: 0 }),
+    row('alice', { points: 2, checks, referenceSimilarity: 35, closestStudent: 'eve', closestSimilarity: 0, step: 3 }),
     row('bob', { lab: '', state: 'missing', why: 'missing' }),
   ];
   expect(formatCsv(rows).split('\r\n')).toEqual([
-    'student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,s1,b1,referenceSimilarity,closestStudent,closestSimilarity,violated,studentName,studentId,late,file,passedOver',
-    'alice,11-session-buckets,2,4,failed,wrong,,,1.5,,zoowalk 1.0.0,2,0,,35,eve,0,,,,,,',
-    'bob,,0,4,missing,missing,,,1.5,,zoowalk 1.0.0,,,,,,,,,,,,',
+    'student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,s1,b1,referenceSimilarity,closestStudent,closestSimilarity,violated,studentName,studentId,late,file,passedOver,step',
+    'alice,11-session-buckets,2,4,failed,wrong,,,1.5,,zoowalk 1.0.0,2,0,,35,eve,0,,,,,,,3',
+    'bob,,0,4,missing,missing,,,1.5,,zoowalk 1.0.0,,,,,,,,,,,,,',
     '',
   ]);
 });

@@ -30,6 +30,8 @@ export interface GradeRow extends Similarity, Origin {
   /** The version of the grader. */
   readonly grader: string;
   readonly checks: readonly Pick<CheckResult, 'id' | 'gap' | 'name' | 'points' | 'state'>[];
+  /** The capstone's step that the file has reached; null in other labs, and if no check ran. */
+  readonly step: number | null;
 }
 
 const COLUMNS = [
@@ -59,9 +61,11 @@ export function formatCsv(rows: readonly GradeRow[]): string {
       ...SIMILARITY_COLUMNS.map((column) => row[column] ?? ''),
       row.violated.join(' '),
       ...originCells(row),
+      row.step ?? '',
     ]);
   });
-  return formatCsvLine([...COLUMNS, ...ids, ...SIMILARITY_COLUMNS, 'violated', ...ORIGIN_COLUMNS]) + lines.join('');
+  const header = [...COLUMNS, ...ids, ...SIMILARITY_COLUMNS, 'violated', ...ORIGIN_COLUMNS, 'step'];
+  return formatCsvLine(header) + lines.join('');
 }
 
 function pointsOf({ state, points }: GradeRow['checks'][number]): number | '' {

@@ -11,7 +11,8 @@ import { readSeeds } from '../classroom/seeds.node.js';
 import { compareAnswer, type Fingerprint, fingerprintAnswer, NO_SIMILARITY } from '../classroom/similarity.js';
 import { type FoundSubmission, findSubmissions, type Submission } from '../classroom/submissions.node.js';
 import { type GradeOptions, grade } from '../grading/grade.node.js';
-import { failureReason, firstFailure, type GradeResult } from '../grading/result.js';
+import { stepReached } from '../grading/place.js';
+import { failureReason, firstFailure, type GradeResult, isStep } from '../grading/result.js';
 import { migrateSource } from '../migration/migrate-source.node.js';
 import {
   copyWorkspace,
@@ -120,7 +121,11 @@ async function gradeSubmission(
     message: messageOf(result),
     violated: result.violated ?? [],
     seconds: Math.round(result.seconds * 10) / 10,
-    checks: result.checks.map(({ id, gap, name, points, state }) => ({ id, gap, name, points, state })),
+    // The steps run first, but their columns follow those that have points.
+    checks: result.checks
+      .toSorted((a, b) => Number(isStep(a)) - Number(isStep(b)))
+      .map(({ id, gap, name, points, state }) => ({ id, gap, name, points, state })),
+    step: stepReached(result),
     file,
     passedOver,
   };
@@ -143,6 +148,7 @@ const createEmptyRow = ({ student, lab, lms, passedOver }: Submission, policy: G
   seeds: policy.teacherSeeds?.length ?? null,
   grader: GRADER_VERSION,
   checks: [],
+  step: null,
   ...NO_SIMILARITY,
   studentName: lms?.name ?? null,
   studentId: lms?.id ?? null,

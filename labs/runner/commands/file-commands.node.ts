@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
 import { withImportRule, withImportRuleOf } from '../grading/import-rule.js';
+import { FIRST_PLACE } from '../grading/place.js';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
@@ -27,7 +28,7 @@ export function diff(lab: Lab, flags: Flags): void {
 
 export function reset(lab: Lab): void {
   // The grade stays, because it applies again if the backup is restored.
-  saveProgress(projectWorkspace, lab, { gap: null, failedRun: undefined, hints: {} });
+  saveProgress(projectWorkspace, lab, { ...FIRST_PLACE, failedRun: undefined, hints: {} });
   const backup = file.reset(projectWorkspace, lab);
   const path = file.displayPath(projectWorkspace, projectWorkspace.learnerFile(lab));
   printWrapped(`Reset ${path} to the starter.${backup === null ? '' : ` Your previous version is in ${backup}.`}`);

@@ -4,11 +4,12 @@ import { dirname, resolve } from 'node:path';
 import { formatChoice } from '../classroom/best-candidate.js';
 import { readSeeds } from '../classroom/seeds.node.js';
 import { findSubmission, type MissingSubmission } from '../classroom/submissions.node.js';
+import { FIRST_PLACE } from '../grading/place.js';
 import { rankedChecks } from '../grading/records.js';
 import type { CheckResult, GradeResult } from '../grading/result.js';
 import { topicName } from '../manifest.js';
 import { ensureDir, type Lab, projectWorkspace } from '../project.node.js';
-import { formatReport } from '../report/report.js';
+import { formatFinalReport } from '../report/step-report.js';
 import { Theme } from '../report/theme.js';
 import { type GradedFile, gradeBest } from './class.node.js';
 import { createReportContext } from './report-printer.node.js';
@@ -40,7 +41,8 @@ function toEmptyResults({ reason, passedOver }: MissingSubmission): object {
 }
 
 function toGradescopeResults(lab: Lab, { result, file, passedOver }: GradedFile): object {
-  const report = formatReport(result, { ...createReportContext(lab, result), isDemonstration: true }, PLAIN_THEME);
+  const context = { ...createReportContext(lab, result, FIRST_PLACE), isDemonstration: true };
+  const report = formatFinalReport(result, context, PLAIN_THEME);
   const leaderboard = toLeaderboard(result);
   return {
     score: result.points,

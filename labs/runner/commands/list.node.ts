@@ -6,7 +6,7 @@ import { type Lab, projectWorkspace, type Workspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
 import { isStarter } from '../workspace/learner-file.node.js';
-import { currentStep, readProgress, versionsOf } from '../workspace/progress.node.js';
+import { readProgress, versionsOf } from '../workspace/progress.node.js';
 
 export interface ListFlags {
   readonly json?: boolean;
@@ -83,9 +83,11 @@ function formatEffort({ effortMinutes, after }: Pick<LabManifest, 'effortMinutes
   return `${effortMinutes.join(' to ')} min`.padEnd(16) + (after.length > 0 ? `after ${after.join(', ')}` : '');
 }
 
-function formatStep({ outdated }: LabStatus, lab: Lab): string | null {
-  const step = outdated === null ? currentStep(projectWorkspace, lab) : null;
-  return step === null ? null : `step ${step} of ${lab.manifest.steps?.length}`;
+/** A run of the capstone stops at a step that fails, so its points are not the grade. */
+function formatStep({ state, outdated }: LabStatus, lab: Lab): string | null {
+  const { steps } = lab.manifest;
+  if (steps === undefined || state === 'passed' || outdated !== null) return null;
+  return `step ${readProgress(projectWorkspace, lab).step} of ${steps.length}`;
 }
 
 function formatScore({ state, points, outdated, isUnsafe }: LabStatus, of: number): string {

@@ -32,6 +32,8 @@ test('a failed simulation is printed before the later checks end, and only once'
 test("the capstone's last step keeps the ladder, and begins with its page", async () => {
   const write = vi.spyOn(process.stdout, 'write').mockReturnValue(true);
   const printer = new ReportPrinter(findLab(await loadLabs(), 'capstone'), {}, new ProgressLine(false));
+  for (let step = 1; step < 10; step++)
+    printer.onCheck({ ...failed(`t${step}`, 'step', `step-${step}`, ''), state: 'passed', failure: null });
   printer.onCheck(failed('u6', 'unit', '33.2', 'a stall'));
   expect(write.mock.calls.join('')).toMatch(/9 {2}Sustained load.*steps\/10-lead.*u6 fails.*a stall/s);
 });

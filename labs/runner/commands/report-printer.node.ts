@@ -2,7 +2,8 @@
 import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ProgressLine } from '#runtime/node/progress-line.node.js';
-import { type CheckResult, firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
+import { type Place, placeAfter } from '../grading/place.js';
+import { type CheckResult, firstFailure, type GradeResult, isStep } from '../grading/result.js';
 import { hintTopicsOf } from '../manifest.js';
 import { ensureDir, type Lab, projectWorkspace, readTextOrEmpty } from '../project.node.js';
 import {
@@ -14,7 +15,7 @@ import {
   formatTypesReport,
   type ReportContext,
 } from '../report/report.js';
-import { formatLadder, formatStepReport, formatStepReportHead, isOnStep } from '../report/step-report.js';
+import { formatFinalReport, formatLadder, isOnStep } from '../report/step-report.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { Theme } from '../report/theme.js';
 import { displayPath } from '../workspace/learner-file.node.js';
@@ -36,7 +37,7 @@ export class ReportPrinter {
   private readonly theme: Theme;
   private readonly progress: ProgressLine;
   private printed = '';
-  private hasFailure = false;
+  private readonly checks: CheckResult[] = [];
   /** What remains to be printed at the end. */
   private pending: 'all' | 'tail' | 'types' = 'all';
 
@@ -49,12 +50,13 @@ export class ReportPrinter {
 
   /** Slow checks follow a failed simulation or search, so the first such failure is printed at once. */
   onCheck(check: CheckResult): void {
-    if (check.failure === null || this.hasFailure) return;
-    this.hasFailure = true;
-    if (this.flags.check !== undefined || check.state !== 'failed') return;
-    const isLastStep = this.lab.manifest.steps !== undefined && check.layer !== 'step' && !this.flags.all;
+    const { checks } = this;
+    checks.push(check);
+    const isFirstFailure = checks.find(({ failure }) => failure !== null) === check;
+    if (!isFirstFailure || this.flags.check !== undefined || check.state !== 'failed') return;
+    const isLastStep = this.lab.manifest.steps !== undefined && !isStep(check);
     if (!isLastStep && !EARLY_LAYERS.includes(check.layer)) return;
-    const context = createReportContext(this.lab, { checks: [check] });
+    const context = createReportContext(this.lab, { checks });
     if (this.printed === '') this.write(formatHeading(context, this.theme));
     if (isLastStep) this.write(formatLadder(check, context, this.theme));
     this.write(formatEarlyFailure(check, context, this.theme));
@@ -64,10 +66,10 @@ export class ReportPrinter {
   /** @param result the type check may still be pending */
   printEarly(result: GradeResult): void {
     if (this.pending === 'tail') return;
-    if (isOnStep(result)) this.print(formatStepReportHead, result);
-    else if (firstFailure(result) === null) this.print(formatReportHead, result);
-    else {
-      this.print(formatReport, result);
+    if (firstFailure(result) === null) this.print(formatReportHead, result);
+    // A step's long report waits for the type check, whose error it would bury.
+    else if (!isOnStep(result)) {
+      this.print(formatFinalReport, result);
       this.pending = 'types';
     }
     this.progress.show('types');
@@ -75,15 +77,14 @@ export class ReportPrinter {
 
   printFinal(result: GradeResult): void {
     if (this.pending !== 'all') this.printed = '';
-    const all = isOnStep(result) ? formatStepReport : formatReport;
-    this.print({ all, tail: formatReportTail, types: formatTypesReport }[this.pending], result);
+    this.print({ all: formatFinalReport, tail: formatReportTail, types: formatTypesReport }[this.pending], result);
   }
 
   /** Skips the part that was already printed. */
   private print(format: typeof formatReport, result: GradeResult): void {
     const { whole = false, fsyncMs } = this.flags;
     const context = { ...createReportContext(this.lab, result), showsFullRun: whole, fsyncMs };
-    const isReplay = format === formatReport && result.state === 'partial run';
+    const isReplay = format === formatFinalReport && result.state === 'partial run';
     const output = format(
       result,
       isReplay ? { ...context, replayFile: this.saveReplay(result, context) } : context,
@@ -111,9 +112,14 @@ export class ReportPrinter {
 const EARLY_LAYERS: readonly CheckResult['layer'][] = ['simulation', 'comparison', 'search'];
 const REPLAY_FILE_WIDTH = 160;
 
-export function createReportContext(lab: Lab, result: Pick<GradeResult, 'checks'>): ReportContext {
+/** @param previous the learner's place before this result */
+export function createReportContext(
+  lab: Lab,
+  result: Pick<GradeResult, 'checks'>,
+  previous: Place = readProgress(projectWorkspace, lab),
+): ReportContext {
   const { manifest, number } = lab;
-  const gap = suspectedGap(result)?.gap;
+  const place = placeAfter(result, previous);
   const path = projectWorkspace.learnerFile(lab);
   const { bests, hints } = readProgress(projectWorkspace, lab);
   return {
@@ -128,10 +134,10 @@ export function createReportContext(lab: Lab, result: Pick<GradeResult, 'checks'
     steps: manifest.steps?.map((step) => ({ ...step, page: `labs/${lab.folder}/steps/${step.page}` })),
     bests,
     gapTitles: new Map(manifest.gaps.map(({ id, title }) => [id, title])),
+    place,
     hints: {
-      shown: gap === undefined ? 0 : (hints[gap] ?? 0),
-      total: hintTopicsOf(manifest).find(({ id }) => id === gap)?.hints.length ?? 0,
-      topic: firstFailure(result)?.layer === 'step' ? 'step' : 'gap',
+      shown: hints[place.gap ?? ''] ?? 0,
+      total: hintTopicsOf(manifest).find(({ id }) => id === place.gap)?.hints.length ?? 0,
     },
   };
 }

@@ -155,7 +155,8 @@ async function gradeOnce(
     fsyncMs: flags.fsyncMs,
     seeds: flags.seed === undefined ? null : [flags.seed],
     isReplay: flags.check !== undefined,
-    keepGoing: flags.all ?? false,
+    // JSON has points even if a step fails, so they must be the grade.
+    keepGoing: flags.all ?? (flags.json === true && lab.manifest.steps !== undefined),
     isUncapped: flags.uncapped,
     onCheck: (check) => {
       printer?.onCheck(check);

@@ -1,8 +1,9 @@
 /** `npm run lab 11 wrong touch-only-later`: grades a known wrong answer in a copy of the project, for use in class. */
 import { writeFileSync } from 'node:fs';
 import { grade } from '../grading/grade.node.js';
+import { FIRST_PLACE } from '../grading/place.js';
 import { copyWorkspace, type Lab, LabError, loadLabs, projectWorkspace } from '../project.node.js';
-import { formatReport } from '../report/report.js';
+import { formatFinalReport } from '../report/step-report.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
 import { requireWrongAnswers, type WrongAnswer } from '../verify/known-answers.node.js';
@@ -39,11 +40,11 @@ export async function wrong(lab: Lab, name: string | undefined, flags: WrongFlag
   }
   using workspace = copyWorkspace(await loadLabs());
   writeFileSync(workspace.learnerFile(lab), answer.text);
-  const result = await grade(workspace, lab);
-  const context = { ...createReportContext(lab, result), path: `${answer.name} (in a copy)`, source: answer.text };
-  process.stdout.write(
-    `${formatReport(result, { ...context, isDemonstration: true }, theme)}\n${formatMisconception(lab, answer, theme)}`,
-  );
+  // The capstone would otherwise stop at a step, before the check that the answer names.
+  const result = await grade(workspace, lab, { keepGoing: lab.manifest.steps !== undefined });
+  const file = { path: `${answer.name} (in a copy)`, source: answer.text };
+  const context = { ...createReportContext(lab, result, FIRST_PLACE), ...file, isDemonstration: true };
+  process.stdout.write(`${formatFinalReport(result, context, theme)}\n${formatMisconception(lab, answer, theme)}`);
 }
 
 function formatList(lab: Lab, answers: readonly WrongAnswer[], theme: Theme): string {

@@ -4,6 +4,7 @@ import { formatReport, formatReportTail, type ReportContext } from '../report/re
 import { Theme } from '../report/theme.js';
 import { withSafetyCap } from './cap.js';
 import { toFailure } from './failure.js';
+import { FIRST_PLACE } from './place.js';
 import type { CheckResult, GradeResult } from './result.js';
 import type { SafetyInvariant } from './safety.js';
 
@@ -64,6 +65,7 @@ test('the report names the invariant and its check, and explains a capped score'
     path: '',
     source: '',
     gapTitles: new Map(),
+    place: FIRST_PLACE,
     hints: { shown: 0, total: 0 },
   };
   const theme = new Theme({ width: 80, hasColor: false, hasUnicode: true });

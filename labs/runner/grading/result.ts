@@ -165,6 +165,7 @@ export interface BlockingError {
   readonly summary: string;
 }
 
+export const isStep = ({ layer }: Pick<CheckResult, 'layer'>): boolean => layer === 'step';
 export const isCornerCase = ({ layer }: Pick<CheckResult, 'layer'>): boolean => layer === 'corner';
 
 /** The first check that did not pass, of those that ran. A corner case comes after all others. */

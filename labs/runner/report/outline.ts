@@ -1,5 +1,13 @@
 /** What the reports in the terminal and on the site have in common: their labels, and which failures they show. */
-import { type CheckResult, type Failure, failedCheckOf, type GradeResult, type Layer } from '../grading/result.js';
+import {
+  type CheckResult,
+  type Failure,
+  failedCheckOf,
+  type GradeResult,
+  isStep,
+  type Layer,
+} from '../grading/result.js';
+import { stepNumberOf } from '../manifest.js';
 
 export const LAYER_LABELS: Record<Layer, string> = {
   step: 'steps',
@@ -32,6 +40,25 @@ export const NO_HARM_YET = 'No run has lost a write by it yet, but later steps r
 /** A layer without points only has to pass for the budgets to run. */
 export const formatLayerScore = (points: number, of: number): string =>
   of === 0 ? 'required, no points' : `${points} of ${of} points`;
+
+/** A row without text is left out. */
+export type Row = readonly [label: string, text: string | null];
+
+export const resultRows = ({ subject, expected, got }: Failure): Row[] => [
+  ['Checked', subject],
+  ['Expected', expected],
+  ['Got', got],
+];
+
+/** What follows a failed run. A step shows the harm before it names the invariant. */
+export function failureRows(check: CheckResult, failure: Failure): Row[] {
+  if (!isStep(check)) return resultRows(failure);
+  return [
+    ...resultRows({ ...failure, subject: null }),
+    ['Invariant', failure.subject],
+    [`Step ${stepNumberOf(check.gap)}'s rule`, check.invariant],
+  ];
+}
 
 /** A shortest counterexample or a shrunk sequence, which probably shows the same bug without a server. */
 export function minimalCase(result: Pick<GradeResult, 'checks'>, { layer }: CheckResult): Failure | null {

@@ -12,6 +12,7 @@ const CONTEXT: ReportContext = {
   path: 'labs/11-session-buckets/expiry-queue.ts',
   source: 'one\ntwo\nthree\nfour\nfive\n',
   gapTitles: new Map([['11.2', 'A sign of life']]),
+  place: { step: 1, gap: '11.2' },
   hints: { shown: 1, total: 3 },
 };
 

@@ -5,12 +5,14 @@
 
 import { formatCount, isMissedChallenge } from '../checks/budget.js';
 import { describeViolations } from '../grading/cap.js';
+import type { Place } from '../grading/place.js';
 import { type Bests, describeRecords } from '../grading/records.js';
 import {
   type CheckResult,
   type Failure,
   firstFailure,
   type GradeResult,
+  isStep,
   LAYERS,
   type Layer,
   publicSeedOf,
@@ -18,9 +20,9 @@ import {
   type Trace,
 } from '../grading/result.js';
 import type { UnwrittenGap } from '../grading/unwritten.js';
-import { type BuildStep, topicName } from '../manifest.js';
+import { type BuildStep, stepNumberOf, topicName } from '../manifest.js';
 import { formatLabeled, formatRule, labeledWidth } from './labeled.js';
-import { formatLayerScore, LAYER_LABELS, minimalCase } from './outline.js';
+import { failureRows, formatLayerScore, LAYER_LABELS, minimalCase, type Row, resultRows } from './outline.js';
 import { type Theme, truncate, wrap } from './theme.js';
 import { formatTrace, type TraceOptions } from './trace.js';
 
@@ -45,8 +47,10 @@ export interface ReportContext {
   readonly steps?: readonly BuildStep[] | undefined;
   /** Keyed by gap ID. */
   readonly gapTitles: ReadonlyMap<string, string>;
-  /** The hints for the gap that failed first. */
-  readonly hints: { readonly shown: number; readonly total: number; readonly topic?: 'gap' | 'step' };
+  /** The learner's, after this run. */
+  readonly place: Place;
+  /** The hints of that place. */
+  readonly hints: { readonly shown: number; readonly total: number };
   /** The learner's, before this run. */
   readonly bests?: Bests | undefined;
   /** The cost of an fsync in an experiment. */
@@ -64,13 +68,17 @@ export function formatReport(result: GradeResult, context: ReportContext, theme:
     '',
     heading(context, theme),
     '',
-    ...formatTable(result, theme),
-    ...formatRecords(result, context, theme),
-    ...(result.state === 'partial run' ? [] : ['', ...formatVerdict(result, context, theme)]),
-    ...formatViolations(result, theme),
+    ...formatScore(result, context, theme),
     ...formatProblem(result, context, theme),
   ]);
 }
+
+export const formatScore = (result: GradeResult, context: ReportContext, theme: Theme): string[] => [
+  ...formatTable(result, theme),
+  ...formatRecords(result, context, theme),
+  ...(result.state === 'partial run' ? [] : ['', ...formatVerdict(result, context, theme)]),
+  ...formatViolations(result, theme),
+];
 
 export const formatHeading = (context: ReportContext, theme: Theme): string => joinLines(['', heading(context, theme)]);
 
@@ -93,6 +101,7 @@ export const formatEarlyFailure = (check: CheckResult, context: ReportContext, t
   joinLines([
     '',
     formatRule(`${check.id} fails`, theme),
+    '',
     ...formatWhatFailed(check, check.failure as Failure, 'summary', context, theme),
     '',
     theme.dim('  The remaining checks are running, and may find a smaller case.'),
@@ -132,8 +141,11 @@ const heading = ({ number, title }: ReportContext, theme: Theme): string => them
 // -------------------------------------------------------------------------------------------------- table
 
 /** A passing layer takes one line. Failing layers and layers that measure something list each check. */
-const formatTable = (result: GradeResult, theme: Theme): string[] =>
-  LAYERS.flatMap((layer) => formatLayer(layer, result, theme));
+function formatTable(result: GradeResult, theme: Theme): string[] {
+  // The failures of a file that does not compile may be consequences, and would bury the compiler's message.
+  const layers: readonly Layer[] = result.layers.types === 'failed' ? ['types'] : LAYERS;
+  return layers.flatMap((layer) => formatLayer(layer, result, theme));
+}
 
 function formatLayer(layer: Layer, result: GradeResult, theme: Theme): string[] {
   const state = result.layers[layer];
@@ -288,6 +300,7 @@ function formatFailure(
   return [
     '',
     formatFailureRule(result, check, theme),
+    '',
     ...formatWhatFailed(check, failure, extent, context, theme),
     ...formatNextSteps(result, check, failure, context, theme),
   ];
@@ -300,7 +313,7 @@ function formatFailureRule(result: GradeResult, { id }: CheckResult, theme: Them
   return formatRule(`${id}  ${suspect?.isGuess ? 'possibly ' : ''}${topicName(suspect?.gap ?? '')}`, theme);
 }
 
-function formatWhatFailed(
+export function formatWhatFailed(
   check: CheckResult,
   failure: Failure,
   extent: TraceOptions['extent'],
@@ -309,12 +322,17 @@ function formatWhatFailed(
 ): string[] {
   const failureText = [failure.subject, failure.expected, failure.got].join(' ');
   const options = { extent, failureText, replayFile: context.replayFile };
+  const goal: Row[] = isStep(check)
+    ? [['Goal', `${check.name} (${check.id})`]]
+    : [
+        ['Check', check.name],
+        ['Invariant', check.invariant],
+      ];
   return [
-    '',
-    ...formatLabeled('Check', [check.name], theme),
-    ...formatLabeled('Invariant', [check.invariant], theme),
+    ...formatRows(goal, theme),
     ...formatTrace(check.layer, { ...failure, seed: publicSeedOf(check) }, options, theme),
-    ...formatExpectedAndGot(failure, theme),
+    '',
+    ...formatRows(failureRows(check, failure), theme),
     ...formatTimeline(check, theme),
     ...formatLocation(failure, context, theme),
   ];
@@ -356,19 +374,14 @@ export function formatReplayCommand(labNumber: string, check: CheckResult): stri
   return `npm run lab ${labNumber} -- --check ${check.id}${seed === null ? '' : ` --seed ${seed}`}`;
 }
 
-export function formatExpectedAndGot({ subject, expected, got }: Failure, theme: Theme): string[] {
-  return [
-    ...(subject === null ? [] : ['', ...formatLabeled('Checked', [subject], theme)]),
-    ...(expected === null
-      ? []
-      : [...(subject === null ? [''] : []), ...formatLabeled('Expected', [expected], theme, theme.good)]),
-    ...(got === null ? [] : [...(expected === null ? [''] : []), ...formatLabeled('Got', [got], theme, theme.bad)]),
-  ];
+function formatRows(rows: readonly Row[], theme: Theme): string[] {
+  const styles: Record<string, (text: string) => string> = { Expected: theme.good, Got: theme.bad };
+  return rows.flatMap(([label, text]) => (text === null ? [] : formatLabeled(label, [text], theme, styles[label])));
 }
 
 function formatMinimalCase(failure: Failure | null, theme: Theme): string[] {
   if (!failure) return [];
-  return ['', ...formatLabeled('Minimal case', failure.sent, theme), ...formatExpectedAndGot(failure, theme)];
+  return ['', ...formatLabeled('Minimal case', failure.sent, theme), '', ...formatRows(resultRows(failure), theme)];
 }
 
 /** Formats a passing check whose trace was requested. */
@@ -397,7 +410,7 @@ function formatReached({ reached = {} }: CheckResult, theme: Theme): string[] {
   return lines.length === 0 ? [] : ['', ...formatLabeled('Reached', lines, theme)];
 }
 
-export function formatLocation({ place }: Failure, { source, path }: ReportContext, theme: Theme): string[] {
+function formatLocation({ place }: Failure, { source, path }: ReportContext, theme: Theme): string[] {
   if (place === null) return [];
   const all = source.split('\n');
   const from = Math.max(0, place.line - 3);
@@ -417,12 +430,12 @@ export function formatLocation({ place }: Failure, { source, path }: ReportConte
   ];
 }
 
-function formatHints({ number, hints }: ReportContext, theme: Theme): string[] {
-  const { shown, total, topic = 'gap' } = hints;
+function formatHints({ number, place, hints: { shown, total } }: ReportContext, theme: Theme): string[] {
+  const topic = place.gap === null || stepNumberOf(place.gap) === null ? 'this gap' : topicName(place.gap);
   if (total === 0) return [];
   const next =
     shown < total
-      ? `npm run lab ${number} hint   (hint ${shown + 1} of ${total} for this ${topic})`
-      : `you have seen all ${total} hints for this ${topic}`;
+      ? `npm run lab ${number} hint   (hint ${shown + 1} of ${total} for ${topic})`
+      : `you have seen all ${total} hints for ${topic}`;
   return formatLabeled('Next hint', [next], theme);
 }

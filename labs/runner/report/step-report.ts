@@ -1,73 +1,74 @@
 /** The report for a learner who is on a step of the capstone: the ladder, the shortest run, and only then the invariant. */
-import { type CheckResult, type Failure, firstFailure, type GradeResult } from '../grading/result.js';
+import { describeRegression } from '../grading/place.js';
+import { type CheckResult, type Failure, firstFailure, type GradeResult, isStep } from '../grading/result.js';
 import { type BuildStep, stepNumberOf } from '../manifest.js';
 import { formatLabeled, formatRule } from './labeled.js';
 import {
-  formatExpectedAndGot,
   formatHeading,
-  formatLocation,
   formatNextSteps,
+  formatReport,
+  formatScore,
+  formatWhatFailed,
   joinLines,
   type ReportContext,
 } from './report.js';
-import { type Theme, wrap } from './theme.js';
-import { formatTrace } from './trace.js';
+import type { Theme } from './theme.js';
 
 export const isOnStep = (result: GradeResult): boolean =>
   result.obstacle === null && result.state !== 'partial run' && firstFailure(result)?.layer === 'step';
 
-/** It needs only the steps' results, so it can be printed while the graded checks run. */
-export function formatStepReportHead(result: GradeResult, context: ReportContext, theme: Theme): string {
+/** The report of the step that fails, or else the ordinary one. */
+export function formatFinalReport(result: GradeResult, context: ReportContext, theme: Theme): string {
+  if (!isOnStep(result)) return formatReport(result, context, theme);
   const check = firstFailure(result) as CheckResult;
-  const failure = check.failure as Failure;
-  const lines = [
-    ...formatLabeled('Goal', [`${check.name} (${check.id})`], theme),
-    ...(failure.unwritten
-      ? [
-          ...formatLabeled('Next', [`Write ${failure.unwritten.symbol} in ${context.path}.`], theme),
-          ...formatLabeled('Grade on save', [`npm run lab ${context.number} watch`], theme),
-        ]
-      : [...formatFailure(check, failure, context, theme), ...formatNextSteps(result, check, failure, context, theme)]),
-  ];
+  const lines = [...formatFailure(result, check, context, theme), ...formatGrade(result, context, theme)];
   return formatHeading(context, theme) + formatLadder(check, context, theme) + joinLines(lines);
 }
 
-export function formatStepReport(result: GradeResult, context: ReportContext, theme: Theme): string {
-  const command = `npm run lab ${context.number} -- --all`;
-  const points = `The last step has the graded checks, which give ${result.points} of ${result.of} points so far. To see them: ${command}`;
-  const note = wrap(points, theme.terminal.width - 2).map((line) => theme.dim(`  ${line}`));
-  return formatStepReportHead(result, context, theme) + joinLines(['', ...note]);
-}
-
-/** All steps, and the page of the one that the failed check belongs to. */
-export function formatLadder({ gap }: CheckResult, { number, steps = [] }: ReportContext, theme: Theme): string {
-  const current = stepNumberOf(gap) ?? steps.length;
-  const { title, page } = steps[current - 1] as BuildStep;
+/** All steps, and the page of the one that the learner is on. */
+export function formatLadder(failed: CheckResult, { number, steps = [], place }: ReportContext, theme: Theme): string {
+  const failing = stepNumberOf(failed.gap) ?? steps.length;
+  const { title, page } = steps[place.step - 1] as BuildStep;
+  const regression = describeRegression(failed, place);
+  const isFirstSuccess = failing === 2 && regression === null;
   return joinLines([
     '',
-    ...steps.map((step, index) => formatRung(step, index + 1, current, theme)),
-    ...(current === 2 ? ['', `  Your Zab replicates. To see it run: npm run lab ${number} picture`] : []),
+    ...steps.map((step, index) => formatRung(step, index + 1, failing, place.step, theme)),
+    ...(isFirstSuccess ? ['', `  Your Zab replicates. To see it run: npm run lab ${number} picture`] : []),
     '',
-    formatRule(`Step ${current}: ${title}`, theme),
+    formatRule(`Step ${place.step}: ${title}`, theme),
     '',
     ...formatLabeled('Read', [page], theme),
+    ...(regression === null ? [] : formatLabeled('Regression', [regression], theme, theme.warn)),
   ]);
 }
 
-function formatRung({ title }: BuildStep, number: number, current: number, theme: Theme): string {
+function formatRung({ title }: BuildStep, number: number, failing: number, current: number, theme: Theme): string {
   const text = `${String(number).padStart(2)}  ${title}`;
-  if (number < current) return `  ${theme.good(theme.symbols.passed)} ${text}`;
-  if (number === current) return `  ${theme.bad(theme.symbols.failed)} ${theme.bold(text)}`;
-  return theme.dim(`  ${theme.symbols.open} ${text}`);
+  const { passed, failed, open } = theme.symbols;
+  const symbol = number === failing ? theme.bad(failed) : number < failing ? theme.good(passed) : theme.dim(open);
+  if (number === current) return `  ${symbol} ${theme.bold(text)}  (you are here)`;
+  return `  ${symbol} ${number < current ? text : theme.dim(text)}`;
 }
 
-function formatFailure(check: CheckResult, failure: Failure, context: ReportContext, theme: Theme): string[] {
+function formatFailure(result: GradeResult, check: CheckResult, context: ReportContext, theme: Theme): string[] {
+  const failure = check.failure as Failure;
+  if (failure.unwritten === undefined) {
+    return [
+      ...formatWhatFailed(check, failure, 'summary', context, theme),
+      ...formatNextSteps(result, check, failure, context, theme),
+    ];
+  }
   return [
-    ...formatTrace(check.layer, failure, { extent: 'summary', failureText: null }, theme),
-    ...formatExpectedAndGot({ ...failure, subject: null }, theme),
-    '',
-    ...(failure.subject === null ? [] : formatLabeled('Invariant', [failure.subject], theme)),
-    ...formatLabeled('This step', [check.invariant], theme),
-    ...formatLocation(failure, context, theme),
+    ...formatLabeled('Goal', [`${check.name} (${check.id})`], theme),
+    ...formatLabeled('Next', [`Write ${failure.unwritten.symbol} in ${context.path}.`], theme),
+    ...formatLabeled('Grade on save', [`npm run lab ${context.number} watch`], theme),
   ];
+}
+
+/** After a step has failed, the graded checks run either all or not at all, so a number is the grade. */
+function formatGrade(result: GradeResult, context: ReportContext, theme: Theme): string[] {
+  const isGraded = result.checks.some((check) => !isStep(check) && check.state !== 'not run');
+  if (isGraded) return ['', formatRule('Grade', theme), '', ...formatScore(result, context, theme)];
+  return ['', theme.dim(`  The steps have no points. For your grade so far: npm run lab ${context.number} -- --all`)];
 }

@@ -16,7 +16,7 @@ export function selectChecks(expectation: Expectation, depth: Depth): GradeOptio
   switch (expectation.kind) {
     case 'on the way':
       // As in a class, where the simulations must not mistake an unwritten gap for an unsafe one.
-      return depth === 'full' ? { keepGoing: true, withBenchmark: false } : {};
+      return depth === 'full' ? { keepGoing: true, withBenchmark: false } : { slowChecks: [] };
     case 'starter':
     case 'slow':
     case 'reference':

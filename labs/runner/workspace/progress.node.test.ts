@@ -51,6 +51,15 @@ test('a file without a grade is not reported as having 0 points', () => {
   expect(status().outdated).toBe('not graded');
 });
 
+test.each([
+  ['step-6', 6],
+  // A run with --all stored a gap on any step.
+  ['33.2', 1],
+])('the gap %s of an earlier release is step %i', (gap, step) => {
+  write(workspace.path('labs/.progress/11-x.json'), JSON.stringify({ gap }));
+  expect(readProgress(workspace, lab)).toMatchObject({ gap, step });
+});
+
 describe('after a pass', () => {
   beforeEach(() => {
     grade(PASS);

@@ -6,12 +6,13 @@ import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withSafetyCap } from '../grading/cap.js';
+import { FIRST_PLACE, type Place, placeAfter } from '../grading/place.js';
 import { type Bests, withNewBests } from '../grading/records.js';
-import { firstFailure, type GradeResult, hasFailure, publicSeedOf, suspectedGap } from '../grading/result.js';
-import { stepNumberOf } from '../manifest.js';
+import { firstFailure, type GradeResult, hasFailure, publicSeedOf } from '../grading/result.js';
+import { stepId, stepNumberOf } from '../manifest.js';
 import { ensureDir, type Lab, PROGRESS_DIR, readText, type Workspace } from '../project.node.js';
 
-export interface Progress {
+export interface Progress extends Place {
   /** The best result so far. */
   readonly points: number;
   /** Whether any run has passed all checks, which unlocks the solution for good. */
@@ -20,8 +21,6 @@ export interface Progress {
   readonly passedFile?: string;
   /** Null if there is none. Earlier releases did not store it. */
   readonly lastGrade?: Grade | null;
-  /** The gap that failed first in the last run, which `hint` defaults to. */
-  readonly gap: string | null;
   /** The check that failed last, which `debug` and `view` default to. */
   readonly failedRun?: { readonly check: string; readonly seed: number | null } | undefined;
   /** How many hints were shown, by gap. */
@@ -41,12 +40,13 @@ export interface Grade extends Versions {
   readonly points: number | null;
 }
 
-const INITIAL_PROGRESS: Progress = { points: 0, hasPassed: false, gap: null, hints: {} };
+const INITIAL_PROGRESS: Progress = { points: 0, hasPassed: false, ...FIRST_PLACE, hints: {} };
 
 export function readProgress(workspace: Workspace, lab: Lab): Progress {
   try {
     const stored = JSON.parse(readText(progressFile(workspace, lab))) as Partial<Progress>;
-    const progress = { ...INITIAL_PROGRESS, ...stored };
+    // Earlier releases stored only the gap.
+    const progress = { ...INITIAL_PROGRESS, step: stepNumberOf(stored.gap ?? '') ?? 1, ...stored };
     return 'lastGrade' in stored ? progress : { ...progress, lastGrade: releasedGrade(workspace, lab, progress) };
   } catch {
     return INITIAL_PROGRESS;
@@ -76,7 +76,8 @@ export function saveProgress(workspace: Workspace, lab: Lab, change: Partial<Pro
 export function recordResult(workspace: Workspace, lab: Lab, result: GradeResult, versions: Versions | null): void {
   const { lastGrade = null, ...previous } = readProgress(workspace, lab);
   const isFullRun = result.state !== 'partial run';
-  const gap = suspectedGap(result)?.gap ?? null;
+  // The checks of a file that does not compile or load prove nothing.
+  const { step, gap } = result.obstacle === null ? placeAfter(result, previous) : previous;
   const failed = firstFailure(result);
   saveProgress(workspace, lab, {
     ...(failed && { failedRun: { check: failed.id, seed: publicSeedOf(failed) } }),
@@ -84,8 +85,8 @@ export function recordResult(workspace: Workspace, lab: Lab, result: GradeResult
     points: isFullRun ? Math.max(previous.points, result.points) : previous.points,
     ...(isFullRun && result.obstacle === null && { bests: withNewBests(previous.bests ?? {}, result.checks) }),
     hasPassed: previous.hasPassed || result.state === 'passed',
-    // Neither a partial run nor a file that does not load proves that the previous failure is fixed.
-    gap: result.state === 'passed' ? null : (gap ?? previous.gap),
+    step,
+    gap: result.state === 'passed' ? null : gap,
   });
 }
 
@@ -118,14 +119,16 @@ export function gradeOfFile(workspace: Workspace, lab: Lab): Grade | null {
   return lastGrade?.file && lastGrade.file === fingerprintOf(workspace, lab) ? lastGrade : null;
 }
 
-/** The capstone's step at which the last grading stopped; null for any other result. */
-export const currentStep = (workspace: Workspace, lab: Lab): number | null =>
-  stepNumberOf(readProgress(workspace, lab).gap ?? '');
+/** The capstone's step that the learner is on; null before the first grading, on the last step, and in any other lab. */
+export function currentStep(workspace: Workspace, lab: Lab): number | null {
+  const { step, gap } = readProgress(workspace, lab);
+  return gap === stepId(step) ? step : null;
+}
 
 /** Whether the capstone's first step is still to be passed. */
 export function isOnFirstStep(workspace: Workspace, lab: Lab): boolean {
-  const { gap, hasPassed } = readProgress(workspace, lab);
-  return !hasPassed && (gap === null || stepNumberOf(gap) === 1);
+  const { gap, step, hasPassed } = readProgress(workspace, lab);
+  return !hasPassed && step === 1 && (gap === null || gap === stepId(1));
 }
 
 /** Whether the current contents of the file have passed all checks. */

@@ -1,14 +1,15 @@
 import { Fragment, type ReactNode } from 'react';
 import { formatPrint } from '../../../labs/runner/checks/step-log';
-import {
-  type CheckResult,
-  type Failure,
-  publicSeedOf,
-  suspectedGap,
-  type Trace,
-} from '../../../labs/runner/grading/result';
+import { type CheckResult, publicSeedOf, suspectedGap, type Trace } from '../../../labs/runner/grading/result';
 import { topicName } from '../../../labs/runner/manifest';
-import { elideMiddle, minimalCase, TRACE_LABELS } from '../../../labs/runner/report/outline';
+import {
+  elideMiddle,
+  failureRows,
+  minimalCase,
+  type Row,
+  resultRows,
+  TRACE_LABELS,
+} from '../../../labs/runner/report/outline';
 import type { CheckSelection } from '../../../labs/runner/sandbox/protocol';
 import buttons from '../components/simulation/styles.module.css';
 import styles from './lab.module.css';
@@ -23,8 +24,6 @@ interface Props {
   readonly onRun: (selection: Partial<CheckSelection>) => void;
   readonly onWatch: (check: CheckResult) => void;
 }
-
-type Row = readonly [label: string, text: string | null];
 
 /** What a check did and what it expected, as `npm run lab` reports it. */
 export default function CheckReport({ check, grading, onShowLine, onRun, onWatch }: Props): ReactNode {
@@ -62,7 +61,7 @@ export default function CheckReport({ check, grading, onShowLine, onRun, onWatch
       <Rows
         rows={[
           [TRACE_LABELS[layer], trace.diagram.length === 0 ? trace.sent.join('\n') : null],
-          ...(layer === 'step' ? stepRows(check) : resultRows(failure)),
+          ...(failure ? failureRows(check, failure) : []),
           ['Output', printsOf(trace)],
           ['Hint', (failure && check.cornerCase) ?? null],
         ]}
@@ -87,22 +86,6 @@ export function LineLink({ line, onShowLine }: { readonly line: number } & Pick<
     </button>
   );
 }
-
-const resultRows = (failure: Failure | null): Row[] =>
-  failure === null
-    ? []
-    : [
-        ['Checked', failure.subject],
-        ['Expected', failure.expected],
-        ['Got', failure.got],
-      ];
-
-/** A step shows the harm before it names the invariant. */
-const stepRows = ({ invariant, failure }: CheckResult): Row[] => [
-  ...resultRows(failure && { ...failure, subject: null }),
-  ['Invariant', failure?.subject ?? null],
-  ['This step', invariant],
-];
 
 function Rows({ rows }: { readonly rows: readonly Row[] }): ReactNode {
   return (

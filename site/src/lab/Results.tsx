@@ -3,9 +3,10 @@ import clsx from 'clsx';
 import { type ReactNode, useEffect, useState } from 'react';
 import { isMissedChallenge } from '../../../labs/runner/checks/budget';
 import { capOf, describeViolations } from '../../../labs/runner/grading/cap';
+import { type Place, placeAfter } from '../../../labs/runner/grading/place';
 import { type Bests, describeRecords, withNewBests } from '../../../labs/runner/grading/records';
-import { type CheckResult, firstFailure, LAYERS, publicSeedOf } from '../../../labs/runner/grading/result';
-import { stepNumberOf, topicName } from '../../../labs/runner/manifest';
+import { type CheckResult, firstFailure, isStep, LAYERS, publicSeedOf } from '../../../labs/runner/grading/result';
+import { topicName } from '../../../labs/runner/manifest';
 import { formatLayerScore, LAYER_LABELS } from '../../../labs/runner/report/outline';
 import { AFTER_FIRST_LAB } from '../../../labs/runner/report/suggestions';
 import type { CheckSelection } from '../../../labs/runner/sandbox/protocol';
@@ -28,6 +29,8 @@ interface Props {
   readonly onShowLine: (line: number) => void;
   readonly onRun: (selection: Partial<CheckSelection>) => void;
   readonly onWatch: (request: WatchRequest) => void;
+  /** As saved, so a run in progress has not moved it yet. */
+  readonly place: Place;
   readonly bests: Bests;
   readonly onSave: (change: { readonly bests: Bests }) => void;
 }
@@ -60,6 +63,7 @@ export default function Results({
   onShowLine,
   onRun,
   onWatch,
+  place,
   bests,
   onSave,
 }: Props): ReactNode {
@@ -67,8 +71,9 @@ export default function Results({
   const isPass = doChecksPass(grading) && types.state === 'passed';
   const watch = (check: CheckResult): void =>
     onWatch({ id: check.id, seed: publicSeedOf(check), source: grading.source });
-  const reported = firstFailure(grading) ?? checks.find(({ trace }) => trace);
-  const step = currentStep(lab, grading);
+  const failed = firstFailure(grading);
+  const reported = failed ?? checks.find(({ trace }) => trace);
+  const isOnStep = failed !== null && isStep(failed);
   return (
     <div data-results={isInProgress(grading) ? 'running' : state}>
       <h2>Results</h2>
@@ -88,8 +93,10 @@ export default function Results({
         <Records grading={grading} bests={bests} onSave={onSave} />
       )}
       {isPass && lab.folder.startsWith('00') && SUGGESTIONS}
-      {step !== null && <StepLadder lab={lab} current={step} />}
-      {reported?.layer !== 'step' && <Violations lab={lab} grading={grading} />}
+      {lab.manifest.steps && failed && !grading.isPartial && (
+        <StepLadder lab={lab} place={placeAfter(grading, place)} failed={failed} />
+      )}
+      {!isOnStep && <Violations lab={lab} grading={grading} />}
       {types.state === 'failed' && (
         <TypeReport violation={types.violation} learnerPath={learnerPathOf(lab)} onShowLine={onShowLine} />
       )}
@@ -111,7 +118,7 @@ export default function Results({
       )}
       <TypesLayer types={types} />
       {!grading.isPartial &&
-        LAYERS.map((layer) => (
+        LAYERS.filter((layer) => layer === 'step' || !isOnStep).map((layer) => (
           <Layer
             key={layer}
             label={LAYER_LABELS[layer]}
@@ -123,13 +130,6 @@ export default function Results({
   );
 }
 
-/** The capstone's step whose check has failed first. */
-function currentStep({ manifest: { steps } }: LabData, grading: Grading): number | null {
-  const failed = firstFailure(grading);
-  if (steps === undefined || failed === null || grading.isPartial) return null;
-  return stepNumberOf(failed.gap) ?? steps.length;
-}
-
 function describeProgress(grading: Grading): string {
   const { state, checks, problem, loadFailure, strayErrors, isPartial, types } = grading;
   if (types.state === 'failed') return `${types.violation.title}.`;
@@ -137,10 +137,11 @@ function describeProgress(grading: Grading): string {
   if (state === 'running') return 'The checks are running …';
   if (state === 'stopped') return 'Stopped.';
   if (loadFailure !== null) return 'Your file cannot be loaded.';
-  if (firstFailure({ checks }) === null && strayErrors.length > 0)
-    return 'The checks pass, but there was an unhandled error.';
-  if (firstFailure(grading) === null && types.state !== 'passed')
+  const failed = firstFailure(grading);
+  if (failed === null && strayErrors.length > 0) return 'The checks pass, but there was an unhandled error.';
+  if (failed === null && types.state !== 'passed')
     return types.state === 'running' ? 'The type check is running …' : 'No verdict: the types were not checked.';
+  if (failed !== null && isStep(failed)) return `Check ${failed.id} fails.`;
   if (isPartial)
     return `Check ${checks.find((check) => check.state !== 'not run')?.id} ${checks.some(hasPassed) ? 'passes' : 'fails'}.`;
   return `${checks.filter(hasPassed).length} of ${checks.length} checks pass.`;

@@ -1,6 +1,7 @@
 import clsx from 'clsx';
-import { type ReactNode, useRef, useState } from 'react';
-import { suspectedGap } from '../../../labs/runner/grading/result';
+import { type ReactNode, useEffect, useRef, useState } from 'react';
+import { FIRST_PLACE } from '../../../labs/runner/grading/place';
+import { firstFailure } from '../../../labs/runner/grading/result';
 import { hintTopicsOf } from '../../../labs/runner/manifest';
 import type { LabData } from '../../plugins/lab-editor';
 import buttons from '../components/simulation/styles.module.css';
@@ -17,7 +18,7 @@ import WatchedRun, { type WatchRequest } from './WatchedRun';
 
 /** The editor, the results of the checks, the hints, and a simulation that runs the reader's file. */
 export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode {
-  const { work, isSaved, isMigrating, update } = useSavedWork(lab);
+  const { work, isSaved, isMigrating, update, record } = useSavedWork(lab);
   const types = useTypeClient(lab);
   const { grading, start, stop } = useGrading(lab, types);
   const [problem, setProblem] = useState<string | null>(null);
@@ -30,9 +31,14 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
   const replaceSource = (text: string, isCurrent: boolean): void => {
     setSource(text);
     update({ namesVersion: isCurrent ? lab.namesVersion : null });
+    if (text === lab.starter) update({ place: FIRST_PLACE });
   };
   const showLine = (line: number): void => editor.current?.showLine(line);
   const isRunning = grading !== null && isInProgress(grading);
+  const finished = grading?.state === 'finished' && !isRunning ? grading : null;
+  useEffect(() => {
+    if (finished) record(finished);
+  }, [finished, record]);
   if (isMigrating) return <p className={styles.placeholder}>Updating your saved work for this release …</p>;
   return (
     <>
@@ -74,6 +80,7 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
               onShowLine={showLine}
               onRun={(selection) => void start(source, selection)}
               onWatch={setWatched}
+              place={work.place}
               bests={work.bests}
               onSave={update}
             />
@@ -81,7 +88,7 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
           <Gaps
             gaps={hintTopicsOf(lab.manifest)}
             source={source}
-            suspect={grading?.state === 'finished' ? (suspectedGap(grading)?.gap ?? null) : null}
+            suspect={finished && firstFailure(finished) ? work.place.gap : null}
             shownHints={work.hints}
             onHint={(gap, count) => update({ hints: { ...work.hints, [gap]: count } })}
             onShowLine={showLine}

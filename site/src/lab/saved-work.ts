@@ -1,6 +1,8 @@
-/** Keeps a reader's file, their personal bests and the hints that they have seen in the browser's local storage. */
+/** Keeps a reader's file, their place, their personal bests and the hints that they have seen in the browser's local storage. */
 import { useCallback, useEffect, useRef, useState } from 'react';
+import { FIRST_PLACE, type Place, placeAfter } from '../../../labs/runner/grading/place';
 import type { Bests } from '../../../labs/runner/grading/records';
+import type { GradeResult } from '../../../labs/runner/grading/result';
 import type { LabData } from '../../plugins/lab-editor';
 import { migrateInWorker } from './migration/migrate-in-worker';
 
@@ -14,6 +16,7 @@ export interface Work {
   /** The number of hints shown, by gap. */
   readonly hints: Readonly<Record<string, number>>;
   readonly bests: Bests;
+  readonly place: Place;
 }
 
 export interface SavedWork {
@@ -23,6 +26,8 @@ export interface SavedWork {
   /** True until work that an earlier version of the site saved has been migrated, or that has failed. */
   readonly isMigrating: boolean;
   update(change: Partial<Work>): void;
+  /** Moves the reader's place according to a finished run. */
+  record(result: Pick<GradeResult, 'checks'>): void;
 }
 
 export function useSavedWork(lab: LabData): SavedWork {
@@ -49,6 +54,10 @@ export function useSavedWork(lab: LabData): SavedWork {
     },
     [key],
   );
+  const record: SavedWork['record'] = useCallback(
+    (result) => update({ place: placeAfter(result, latest.current.place) }),
+    [update],
+  );
   const { source } = work;
   useEffect(() => {
     if (!isMigrating || source === null) return setMigrating(false);
@@ -65,7 +74,7 @@ export function useSavedWork(lab: LabData): SavedWork {
       isCanceled = true;
     };
   }, [isMigrating, source, lab, update]);
-  return { work, isSaved, isMigrating, update };
+  return { work, isSaved, isMigrating, update, record };
 }
 
 function read(key: string, lab: LabData): Work {
@@ -74,9 +83,10 @@ function read(key: string, lab: LabData): Work {
     const source = stringOrNull(stored.source);
     const namesVersion = source === null ? lab.namesVersion : stringOrNull(stored.namesVersion);
     const original = stringOrNull(stored.original);
-    return { source, namesVersion, original, hints: { ...stored.hints }, bests: { ...stored.bests } };
+    const place = { ...FIRST_PLACE, ...stored.place };
+    return { source, namesVersion, original, hints: { ...stored.hints }, bests: { ...stored.bests }, place };
   } catch {
-    return { source: null, namesVersion: lab.namesVersion, original: null, hints: {}, bests: {} };
+    return { source: null, namesVersion: lab.namesVersion, original: null, hints: {}, bests: {}, place: FIRST_PLACE };
   }
 }
 
