@@ -48,7 +48,7 @@ export class Ensemble {
   /** The transactions that must never be lost. */
   committed: readonly Zxid[];
   /** If set, it receives the violations, and the run continues to show what harm they do. */
-  onViolation: ((invariant: Invariant, describe: Describe) => void) | null = null;
+  onViolation: ((invariant: Invariant, describe: Describe, violates?: SafetyInvariant) => void) | null = null;
   private readonly attempt: Attempt;
 
   constructor(attempt: Attempt, scenario: Scenario) {
@@ -93,7 +93,7 @@ export class Ensemble {
 
   require(invariant: Invariant, holds: boolean, describe: Describe, violates = SAFETY[invariant]): void {
     if (this.onViolation === null || invariant === 'progress') this.enforce(invariant, holds, describe, violates);
-    else if (!holds) this.onViolation(invariant, describe);
+    else if (!holds) this.onViolation(invariant, describe, violates);
   }
 
   /** For a violation after which no run can continue, because a real server would stop. */

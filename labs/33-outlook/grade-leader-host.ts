@@ -224,8 +224,12 @@ export class ModelLeaderHost implements LeaderHost {
     const { ensemble, server, term } = this;
     const requireNext = (count: number, limit: number, zxid: Zxid, reason: string): void => {
       const next = count < limit ? server.history[count] : undefined;
-      // A follower can discard a duplicate, but not make up for a gap in the proposals.
-      const leavesGap = message.type === 'PROPOSAL' && next !== undefined && zxid > next;
+      // A follower can discard a duplicate, but not make up for a PROPOSAL that this message has passed over.
+      const unproposed = server.history[connection.proposedCount];
+      const leavesGap =
+        message.type === 'PROPOSAL'
+          ? next !== undefined && zxid > next
+          : unproposed !== undefined && zxid >= unproposed;
       ensemble.require(
         'prefix-history',
         zxid === next,

@@ -39,12 +39,14 @@ export function elect(model: Model, leader: number, followers: readonly number[]
  * Ends the faults, and requires the servers to complete the model's stage. A leader stays unless a later epoch has begun,
  * or it needs a new election to complete discovery.
  * @param ids a quorum. The other servers are paused, and keep their connections
+ * @param allows nothing is required if it lets none of the servers lead all others
  */
-export function requireProgress(model: Model, ids: readonly number[]): void {
+export function requireProgress(model: Model, ids: readonly number[], allows = (_step: Step): boolean => true): void {
   const { ensemble } = model;
   const servers = ids.map((id) => ensemble.server(id));
   ensemble.record(() => `from here on, no faults affect server ${ids.join(', ')}`);
   settle(model, ids);
+  if (!ids.some((peer) => ids.every((server) => allows({ kind: 'follow', server, peer })))) return;
   const isLatest = ({ acceptedEpoch }: Server): boolean =>
     servers.every((other) => other.acceptedEpoch <= acceptedEpoch);
   const term = servers.find((each) => each.role?.kind === 'leader' && each.isServing && isLatest(each))?.role;

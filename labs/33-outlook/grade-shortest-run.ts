@@ -7,6 +7,8 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { shrink } from '#tests/differential/shrink.js';
 import { type Attempt, Mismatch, SilentAttempt } from '../runner/checks/attempt.js';
 import { oneOf } from '../runner/checks/comparison.js';
+import { isUnsafe } from '../runner/checks/unsafe-run.js';
+import type { SafetyInvariant } from '../runner/grading/safety.js';
 import { NO_HARM_YET } from '../runner/report/outline.js';
 import type { Invariant } from './grade-ensemble.js';
 import { Clients, HARM } from './grade-harm.js';
@@ -98,8 +100,11 @@ function provoke(zab: Zab, faults: Faults, failure: FailedRun, random: SeededRan
   return failure;
 }
 
+/** An unsafe run comes first, because it caps the grade. */
 const byPreference = (a: FailedRun, b: FailedRun): number =>
-  Number(b.isHarmful) - Number(a.isHarmful) || a.length - b.length;
+  Number(isUnsafe(b.error)) - Number(isUnsafe(a.error)) ||
+  Number(b.isHarmful) - Number(a.isHarmful) ||
+  a.length - b.length;
 
 function* randomMoves(model: Model, random: SeededRandom, { allows, endings }: Faults): Generator<Move> {
   yield* randomSteps(model, random, MAX_RANDOM_STEPS, (step) => allows(model, step));
@@ -153,13 +158,17 @@ function run(
     length++;
     clients.read();
   };
-  model.ensemble.onViolation = (invariant, describe) => {
-    if (mistake !== null || !faults.invariants.includes(invariant)) return;
+  let violated: SafetyInvariant | undefined;
+  model.ensemble.onViolation = (invariant, describe, violates) => {
+    if (!faults.invariants.includes(invariant)) return;
+    violated ??= violates;
+    if (mistake !== null) return;
     const [expected, got] = describe();
     mistake = { invariant, expected, got, moveCount: moves.length };
     model.ensemble.record(() => '  ^^^ the mistake');
   };
   const failedRun = (error: unknown, isHarmful: boolean): FailedRun => {
+    if (error instanceof Mismatch) error.violated ??= violated;
     return { scenario, moves, error, isHarmful, length, mistakeMoves: mistake?.moveCount ?? moves.length };
   };
   try {
@@ -170,6 +179,7 @@ function run(
       else model.apply(move);
     }
   } catch (error) {
+    if (error instanceof Mismatch) violated ??= error.violated;
     const isHarmful = error instanceof Mismatch && (error.subject === HARM || error.subject === 'progress');
     if (!isHarmful || mistake === null) return failedRun(error, isHarmful);
     const cause = `${mistake.invariant}, at the mistake. Expected: ${mistake.expected}. Got: ${mistake.got}`;
@@ -188,8 +198,6 @@ function recover(model: Model, quorum: readonly number[], { allows }: Faults): v
     if (servers.some(({ id: server }) => !allows(model, { kind: 'follow', server, peer })))
       model.apply({ kind: 'leave', server: peer });
   }
-  requireProgress(
-    model,
-    servers.filter(({ id, role }) => quorum.includes(id) || role?.kind === 'leader').map(({ id }) => id),
-  );
+  const ids = servers.filter(({ id, role }) => quorum.includes(id) || role?.kind === 'leader').map(({ id }) => id);
+  requireProgress(model, ids, (step) => allows(model, step));
 }
