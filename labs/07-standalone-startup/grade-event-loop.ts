@@ -65,7 +65,8 @@ export class EventLoop implements Clock {
    * @param afterTurn receives whether a callback of `atEndOfTurn` kept the loop from sleeping before that turn
    */
   run(afterTurn: (wasKeptAwake: boolean) => boolean): Promise<void> {
-    return this.simulation.settle(this.runTurns(afterTurn));
+    // A processor may poll for up to 10 ms per fsync, which in a long run exceeds the default limit.
+    return this.simulation.settle(this.runTurns(afterTurn), { maxEvents: 10_000_000 });
   }
 
   private async runTurns(afterTurn: (wasKeptAwake: boolean) => boolean): Promise<void> {

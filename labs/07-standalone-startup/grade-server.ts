@@ -28,6 +28,7 @@ export interface ServerOptions {
   readonly isSilent?: boolean;
   /** Called for an fsync of `count` writes, as it starts. */
   onFsync?(count: number, durationUs: number): void;
+  onReceive?(write: number): void;
   onApply?(write: number): void;
   onBatchDone?(): void;
   /** Called after a turn that the processor asked for, and in which no write advanced. */
@@ -85,6 +86,7 @@ export class ModelServer {
       this.isInProcess = true;
       this.processor.process(write);
       this.isInProcess = false;
+      this.options.onReceive?.(write);
     }
   }
 
@@ -121,10 +123,10 @@ export class ModelServer {
     attempt.fail(`the client gets a reply within ${patienceUs / 1000} ms`, got, `write ${write}`);
   }
 
-  /** A member of an ensemble asks between turns, to detect a stalled disk. */
+  /** A member of an ensemble asks between turns, to detect a stalled disk. Answering may count as part of a flush. */
   private checkFlushElapsed(): void {
     const { counts, fsyncStartUs, loop } = this;
-    if (this.stopped || (fsyncStartUs === null && counts.answered < counts.received)) return;
+    if (this.stopped || (fsyncStartUs === null && counts.answered < counts.durable)) return;
     const expectedMs = (loop.nowUs - (fsyncStartUs ?? loop.nowUs)) / 1000;
     const elapsedMs = this.processor.flushElapsedMs();
     if (Math.abs(elapsedMs - expectedMs) <= 1) return;

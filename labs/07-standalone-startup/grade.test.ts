@@ -140,7 +140,9 @@ const ENDINGS = [
   'the run continues',
   'the next processor calls process',
   'the next processor calls stop',
+  'the next processor calls stop, and throws on the next write',
   'onBatchDone calls stop',
+  'stop is called in the turn in which it arrives',
   'stop is called in the next turn',
   'the next processor throws',
   'its fsync fails',
@@ -156,7 +158,7 @@ simulated(
   },
   async (attempt) => {
     const random = new SeededRandom(attempt.seed);
-    const isLarge = attempt.seed % 3 === 0;
+    const isLarge = Math.floor(attempt.seed / ENDINGS.length) % 3 === 0;
     const bursts = Array.from({ length: 6 }, () => oneOf(random, isLarge ? [1, 1, 40, 300, 2500] : [1, 2, 7]));
     const chosen = 1 + random.integer(bursts.reduce((sum, count) => sum + count));
     const ending = ENDINGS[attempt.seed % ENDINGS.length];
@@ -169,10 +171,14 @@ simulated(
       closesLog: random.integer(2) === 0,
       fsyncUs: () => oneOf(random, [0, 50, 50, 2000, 30_000]),
       ...(ending === 'the next processor throws' && { failingApply: chosen }),
+      ...(ending === 'the next processor calls stop, and throws on the next write' && { failingApply: chosen + 1 }),
       ...(ending === 'its fsync fails' && { failingFsync: chosen }),
+      onReceive: (write) => {
+        if (write === chosen && ending === 'stop is called in the turn in which it arrives') server.stop();
+      },
       onApply: (write) => {
         if (write >= chosen && write < chosen + 3 && ending === 'the next processor calls process') server.receive();
-        if (write === chosen && ending === 'the next processor calls stop') server.stop();
+        if (write === chosen && ending?.startsWith('the next processor calls stop')) server.stop();
         if (write === chosen && ending === 'stop is called in the next turn') server.loop.at(0, () => server.stop());
       },
       onBatchDone: () => {
@@ -183,14 +189,68 @@ simulated(
   },
 );
 
+interface Backlog extends ServerOptions {
+  /** How many writes are waiting for the next fsync, at least. */
+  readonly queued: number;
+  readonly fsyncMs?: number;
+  /** The load continues until the first reply after this many fsyncs. */
+  readonly fsyncs?: number;
+}
+
+/** The default `globalOutstandingLimit` is 1,000, but an operator can raise it, and it does not bound a follower's queue. */
+const BACKLOGS: readonly Backlog[] = [
+  ...[40, 400, 1000, 1400, 12_000].flatMap((queued) => [
+    { queued, maxBatchSize: 1000 },
+    { queued, maxBatchSize: 0 },
+    { queued, maxBatchSize: 0, isMember: true },
+  ]),
+  { queued: 40, maxBatchSize: 1, fsyncMs: 0.5 },
+  { queued: 12_000, maxBatchSize: 20, fsyncMs: 60, fsyncs: 1100 },
+  { queued: 20, maxBatchSize: 0, isMember: true, fsyncMs: 60, fsyncs: 1100 },
+];
+
 simulated(
-  { gap: '07.3', name: 'replies do not wait for a pause in the load', invariant: ANSWERED, points: 0, seeds: 1 },
+  {
+    gap: '07.3',
+    name: 'replies do not wait for a pause in the load',
+    invariant: ANSWERED,
+    points: 0,
+    seeds: BACKLOGS.length + 1,
+  },
   (attempt) => {
+    const backlog = BACKLOGS[attempt.seed % (BACKLOGS.length + 1)];
+    if (backlog) return runBacklog(attempt, backlog);
     attempt.record('a write arrives every 0.4 ms, for 200 ms');
     const server = new ModelServer(attempt, { patienceUs: 100_000, isSilent: true });
     return runBursts(server, Array(500).fill(1), 0.4);
   },
 );
+
+/** Refills the queue however fast the processor works. The run ends with a stop, because a slow one cannot drain it. */
+function runBacklog(attempt: Attempt, { queued, fsyncMs = 2, fsyncs = 12, ...options }: Backlog): Promise<void> {
+  let started = 0;
+  let covered = 0;
+  let answeredBefore = 0;
+  const server: ModelServer = describedServer(attempt, {
+    ...options,
+    isSilent: true,
+    // Generous, because a bounded number of batches may share their replies.
+    patienceUs: 5_000_000,
+    fsyncUs: () => fsyncMs * 1000,
+    onFsync: () => {
+      covered = server.counts.appended;
+      if (++started <= fsyncs) answeredBefore = server.counts.answered;
+    },
+  });
+  const refill = (): void => {
+    server.receive(Math.max(1, covered + queued - server.counts.received));
+    if (started >= fsyncs && server.counts.answered > answeredBefore) server.stop();
+    else server.loop.at(server.loop.nowUs + (fsyncMs * 1000) / 3, refill);
+  };
+  attempt.record(`the load never pauses: new writes keep ${formatCount(queued)} queued; an fsync takes ${fsyncMs} ms`);
+  server.loop.at(0, refill);
+  return server.run(Number.POSITIVE_INFINITY);
+}
 
 function describedServer(attempt: Attempt, options: ServerOptions): ModelServer {
   const role = options.isMember ? 'an ensemble member, which appends each write itself' : 'a standalone server';

@@ -8,12 +8,14 @@
  *   `log.commit()` that began after it was appended has resolved. That may take no time at all, or many seconds.
  * - At most one `log.commit()` is in flight, and none begins while no request is waiting. No more than `maxBatchSize`
  *   requests are appended for it. In an ensemble, that setting is usually 0, which means no limit.
- * - Every request that is passed on is followed by a call of `onBatchDone`. Neither waits for a pause in the load.
+ * - Every request that is passed on is followed by a call of `onBatchDone`, unless a `stop` or a failure comes first.
+ *   Neither waits for a pause in the load, or for a backlog to shrink.
  * - `process` returns before it causes an fsync or a call of the next processor or of `onBatchDone`. Those two may call
  *   `process` and `stop`.
  * - After `stop` or a failure, nothing is appended, fsynced or passed on, and timers are not renewed. If a callback calls
  *   `stop`, the loop that is passing on a batch may finish. A failure is reported once, and not after `stop`.
- * - `flushElapsedMs` is right between any two turns of the event loop. A server uses it to detect a stalled disk.
+ * - Until `stop` or a failure, `flushElapsedMs` is right between any two turns of the event loop. A server uses it to
+ *   detect a stalled disk. After `stop`, it is 0 once the last fsync has succeeded.
  * - The event loop is never kept polling for 10 ms.
  *
  * A server uses only the constructor and the three public methods. The rest is yours.
