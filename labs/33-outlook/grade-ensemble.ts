@@ -185,8 +185,8 @@ export class Ensemble {
         unlessEnded(() => {
           this.record(() => `  sets its current epoch to ${epoch}`);
           this.enforce('durable-promise', epoch === server.acceptedEpoch, () => [
-            `the current epoch becomes the accepted one, ${server.acceptedEpoch}`,
-            `it is set to ${epoch}`,
+            'a current epoch that equals the accepted one',
+            `setCurrentEpoch(${epoch}), while the accepted epoch is ${server.acceptedEpoch}`,
           ]);
           checks.current(epoch);
           server.currentEpoch = epoch;

@@ -38,6 +38,7 @@ export function createConnection(term: Term, follower: Server): Connection {
     history: [...follower.history],
     proposedCount: 0,
     committedCount: 0,
+    wronglyKeptCount: 0,
     unacknowledged: [],
     ackedZxid: NO_ZXID,
     commitZxid: NO_ZXID,
@@ -243,7 +244,7 @@ export class ModelFollowerHost implements FollowerHost {
     ]);
     this.requireOrder(connection.sent.has('ACK NEWLEADER'), 'the ACK of NEWLEADER first', message);
     const wasProposed = this.firstAppendedZxid !== null && zxid >= this.firstAppendedZxid;
-    this.requireOrder(wasProposed, 'an ACK only for a PROPOSAL of this connection', message);
+    this.requireOrder(wasProposed, 'an ACK only for a PROPOSAL appended on this connection', message);
     this.requireOrder(zxid > connection.ackedZxid, `an ACK after ${formatZxid(connection.ackedZxid)}`, message);
     const next = unacknowledged[0] ?? zxid;
     this.requireOrder(zxid <= next, `ACK(${formatZxid(next)}) first: each uncommitted PROPOSAL gets its own`, message);

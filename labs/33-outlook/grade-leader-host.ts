@@ -216,13 +216,16 @@ export class ModelLeaderHost implements LeaderHost {
     if (!SYNC_TYPES.includes(type)) return;
     requireOrder(!isSynchronizing, 'only one of DIFF, TRUNC and SNAP per connection');
     requireOrder(received.has('ACKEPOCH'), "that follower's ACKEPOCH first");
-    requireOrder(hasCompletedDiscovery(this.term), 'discovery ends first, with setCurrentEpoch');
+    requireOrder(hasCompletedDiscovery(this.term), `discovery ends first, with setCurrentEpoch(${this.term.epoch})`);
   }
 
   /** Tracks the history that a correct follower ends up with, so that the leader's mistakes are blamed on the leader. */
   private checkContent(connection: Connection, message: LeaderMessage): void {
     const { ensemble, server, term } = this;
-    const requireNext = (count: number, limit: number, zxid: Zxid, reason: string): void => {
+    const requireNext = (key: 'proposedCount' | 'committedCount', limit: number, zxid: Zxid, reason: string): void => {
+      const count = connection[key];
+      // A wrong message must not count as the right one, because `explainStall` reads the counts.
+      if (zxid === server.history[count]) connection[key]++;
       const next = count < limit ? server.history[count] : undefined;
       // A follower can discard a duplicate, but not make up for a PROPOSAL that this message has passed over.
       const unproposed = server.history[connection.proposedCount];
@@ -250,18 +253,18 @@ export class ModelLeaderHost implements LeaderHost {
         this.startSynchronization(connection, message);
         break;
       case 'PROPOSAL':
-        requireNext(connection.proposedCount++, server.history.length, message.txn.zxid, 'the follower has everything');
+        requireNext('proposedCount', server.history.length, message.txn.zxid, 'nothing is left to propose');
         break;
       case 'COMMIT': {
         const limit = Math.min(connection.proposedCount, server.deliveredCount);
-        requireNext(connection.committedCount++, limit, message.zxid, 'a COMMIT follows its PROPOSAL and its delivery');
+        requireNext('committedCount', limit, message.zxid, 'a write gets only one, after its PROPOSAL and delivery');
         break;
       }
       case 'NEWLEADER':
         this.chooseEpoch(message.epoch);
         ensemble.require('prefix-history', connection.committedCount >= term.initialCount, () => [
           `NEWLEADER after the PROPOSAL and COMMIT of everything up to ${formatZxid(term.history[term.initialCount - 1] ?? NO_ZXID)}`,
-          `server ${connection.follower.id} has been sent ${formatHistory(term.history.slice(0, connection.committedCount))}`,
+          `NEWLEADER to server ${connection.follower.id} before ${formatNextMessage(connection)}`,
         ]);
     }
   }
@@ -298,10 +301,14 @@ export class ModelLeaderHost implements LeaderHost {
     else if (history.length < server.snapshotCount) reach(SITUATIONS.behindSnapshot);
     connection.proposedCount = kept.length;
     connection.committedCount = kept.length;
+    if (kept.length > delivered.length) connection.wronglyKeptCount = kept.length;
   }
 }
 
 const SYNC_TYPES: readonly string[] = ['DIFF', 'TRUNC', 'SNAP'];
+
+const formatNextMessage = ({ term, proposedCount, committedCount }: Connection): string =>
+  `${proposedCount > committedCount ? 'COMMIT' : 'PROPOSAL'}(${formatZxid(term.history[committedCount] ?? NO_ZXID)})`;
 
 function formatIds(ids: Iterable<number>): string {
   const list = [...ids];

@@ -44,7 +44,7 @@ export function elect(model: Model, leader: number, followers: readonly number[]
 export function requireProgress(model: Model, ids: readonly number[], allows = (_step: Step): boolean => true): void {
   const { ensemble } = model;
   const servers = ids.map((id) => ensemble.server(id));
-  ensemble.record(() => `from here on, no faults affect server ${ids.join(', ')}`);
+  ensemble.record(() => `faults stop for server ${ids.join(', ')}`);
   settle(model, ids);
   if (!ids.some((peer) => ids.every((server) => allows({ kind: 'follow', server, peer })))) return;
   const isLatest = ({ acceptedEpoch }: Server): boolean =>

@@ -71,6 +71,8 @@ export interface Connection {
   /** What a correct follower has after all messages that the leader has sent, as prefixes of the leader's history. */
   proposedCount: number;
   committedCount: number;
+  /** The length of the follower's history after DIFF or TRUNC, if that is more than the leader had delivered. Otherwise 0. */
+  wronglyKeptCount: number;
   /** The proposals that the follower has received, and neither acknowledged nor seen committed. */
   readonly unacknowledged: Zxid[];
   /** The last proposal that the follower has acknowledged, and the last COMMIT that it has received. */
