@@ -41,6 +41,7 @@ export type Step =
 export class Model {
   readonly ensemble: Ensemble;
   readonly stage: Stage;
+  beforeWrite: (leader: Server) => void = () => {};
   afterStep: () => void = () => {};
   private readonly zabOf: (id: number) => Zab;
   /** The connections with unread messages for their leader, oldest first. */
@@ -218,6 +219,7 @@ export class Model {
 
   private write(term: Term): void {
     const { server } = term;
+    this.beforeWrite(server);
     const next = zxid(epochZxid(server.currentEpoch) + BigInt(server.history.length - term.initialCount + 1));
     this.ensemble.record(() => `server ${server.id} appends a client's write, ${formatZxid(next)}`);
     server.history.push(next);

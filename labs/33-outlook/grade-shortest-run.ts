@@ -15,7 +15,7 @@ import { Clients, HARM } from './grade-harm.js';
 import { Model, type Step } from './grade-model.js';
 import { requireProgress } from './grade-progress.js';
 import { isEnabled, type Recovery, randomQuorum, randomSteps } from './grade-schedules.js';
-import type { Scenario } from './grade-state.js';
+import { connectionOf, type Scenario, type Server } from './grade-state.js';
 
 export type Move = Step | Recovery | { readonly kind: 'blackout' };
 
@@ -58,6 +58,9 @@ const MAX_RANDOM_STEPS = 150;
 const SHRUNK_RUNS = 6;
 /** Each restarts another quorum. */
 const PROVOCATIONS = 8;
+/** The steps of a follower that joins with nothing to catch up on. */
+const HANDSHAKE =
+  /^(server \d+)? +(connects|sets|serves|(sends|receives) (\w+INFO|ACKEPOCH|DIFF|NEWLEADER|ACK\(\d+:0|UPTODATE))/;
 
 export async function findShortestRun(
   attempt: Attempt,
@@ -154,6 +157,7 @@ function run(
   const moves: Move[] = [];
   let length = 0;
   let mistake = null as Mistake | null;
+  model.beforeWrite = (leader) => foldHandshake(attempt, model, leader);
   model.afterStep = () => {
     length++;
     clients.read();
@@ -188,6 +192,20 @@ function run(
   if (mistake === null) return null;
   const cause = `${mistake.invariant}, at the mistake. ${NO_HARM_YET}`;
   return failedRun(new Mismatch(cause, undefined, mistake.expected, mistake.got), false);
+}
+
+/** Folds the steps before the first write, if they are one election and complete handshakes: no fault, mistake or print. */
+function foldHandshake({ log }: Attempt, { ensemble }: Model, leader: Server): void {
+  const steps = log.steps.filter(({ machine }) => machine !== '');
+  const followers = ensemble.servers.filter(connectionOf);
+  const hasJoined = (each: Server): boolean =>
+    each.currentEpoch === leader.currentEpoch &&
+    (each.isServing || connectionOf(each)?.toFollower[0]?.type === 'UPTODATE');
+  const isRoutine = steps.slice(1).every(({ kind, text }) => kind === 'call' && HANDSHAKE.test(text));
+  if (!isRoutine || !followers.every(hasJoined)) return;
+  const names = `server${followers.length === 1 ? '' : 's'} ${followers.map(({ id }) => id).join(', ')}`;
+  const text = `… ${steps.length} steps: server ${leader.id} leads epoch ${leader.currentEpoch}, followed by ${names} …`;
+  log.fold = { steps, text };
 }
 
 /** Requires progress from a quorum and every leader. A leader that the faults allow no follower times out first. */

@@ -41,6 +41,8 @@ export class StepLog {
   isReplay = false;
   /** Grows with every step, even if it replaces an earlier one. */
   addedCount = 0;
+  /** Steps that do not bear on the failure, and the line that replaces them in a summary. */
+  fold: { readonly steps: readonly Step[]; readonly text: string } | null = null;
   private all: Step[] = [];
   private printCount = 0;
   private droppedCount = 0;
@@ -78,6 +80,8 @@ export class StepLog {
   summarize(keepsAllCalls: boolean, routine: RegExp | null = null): string[] {
     const calls: string[][] = [];
     for (const step of this.steps) {
+      if (step === this.fold?.steps[0]) calls.push([this.fold.text]);
+      if (this.fold?.steps.includes(step)) continue;
       if (!isPrint(step) || calls.length === 0) calls.push([]);
       calls.at(-1)?.push(formatStep(step));
     }
