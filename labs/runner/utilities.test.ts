@@ -129,6 +129,26 @@ test('wrap breaks between words and preserves indentation', () => {
   expect(wrap('x'.repeat(25), 10)).toEqual(['xxxxxxxxxx', 'xxxxxxxxxx', 'xxxxx']);
 });
 
+test.each([
+  ['a;=1+1;.ts', `"a;'=1+1;.ts"`],
+  ['a;+1;-1;@A1', `"a;'+1;'-1;'@A1"`],
+  ['a\t=1', `"a\t'=1"`],
+  ['a\r\n=1\r=2', `"a\r\n'=1\r'=2"`],
+  ['a;"=1"', `"a;'""=1"""`],
+  ['a.ts (0 of 4); =1', `"a.ts (0 of 4);' =1"`],
+  [' =1', "' =1"],
+  ['\t=1', `"'\t'=1"`],
+])('no part of the CSV value %j is a formula, wherever a spreadsheet splits it', (value, cell) => {
+  expect(formatCsvLine([value])).toBe(`${cell}\r\n`);
+});
+
+test.each(['it is open; a = 1', 'expected 0; -1 is not a version', 'a,=1', 'a;b\tc'])(
+  'the CSV value %j is only quoted',
+  (value) => {
+    expect(formatCsvLine([value, -1])).toBe(`"${value}",-1\r\n`);
+  },
+);
+
 test('CSV values are quoted, and formulas are escaped', () => {
   expect(formatCsvLine(['a', 1, 'b,"c"', 'two\nlines', '=1+1'])).toBe(`a,1,"b,""c""","two\nlines",'=1+1\r\n`);
 });

@@ -3,9 +3,15 @@
 export const formatCsvLine = (values: readonly (string | number)[]): string =>
   `${values.map(formatCsvValue).join(',')}\r\n`;
 
+/**
+ * In many locales, a spreadsheet splits a line at semicolons. A value's opening quote is then in the middle of a cell
+ * and protects nothing, so a cell can begin after any separator in the value. An import may trim spaces and quotes.
+ */
+const FORMULA_START = /^(?=[\t\r])|(?<=^|[;\t\r\n])(?="*[+\-@]|[ "]*=)/g;
+
 /** Escapes text that a spreadsheet would otherwise evaluate as a formula. */
 function formatCsvValue(value: string | number): string {
   if (typeof value === 'number') return String(value);
-  const text = /^[=+\-@\t\r]/.test(value) ? `'${value}` : value;
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+  const text = value.replaceAll(FORMULA_START, "'");
+  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
