@@ -43,6 +43,9 @@ export async function searchStudentFiles(labs: readonly Lab[], entries: readonly
   return search.result;
 }
 
+export const isProjectRoot = (entries: readonly Entry[]): boolean =>
+  ['labs', 'package.json'].every((wanted) => entries.some(({ name }) => name === wanted));
+
 /** The name of a source file or an archive, without its extensions. */
 export const stemOf = (name: string): string =>
   name.replace(ARCHIVE_EXTENSION, '').replace(TYPESCRIPT_EXTENSION, '').replace(TEXT_EXTENSION, '');
@@ -57,6 +60,8 @@ class Search {
   private readonly labs: readonly Lab[];
   private readonly budget: Budget = { ...STUDENT_LIMITS };
   private readonly files: FileEntry[] = [];
+  /** A project's directories other than labs/. Any release may ship files there, under any name, so only contents count. */
+  private readonly sharedDirs: string[] = [];
   private archiveCount = 0;
 
   constructor(labs: readonly Lab[]) {
@@ -78,9 +83,9 @@ class Search {
   private async visitDirectory(directory: Directory, depth: number, nesting: number): Promise<void> {
     if (depth >= MAX_DIRECTORY_DEPTH) throw new LimitError(`it is more than ${MAX_DIRECTORY_DEPTH} directories deep`);
     const entries = directory.list();
-    const isProject =
-      entries.some(({ name }) => name === 'labs') && entries.some(({ name }) => name === 'package.json');
+    const isProject = isProjectRoot(entries);
     for (const entry of entries) {
+      if (isProject && entry.kind === 'directory' && entry.name !== 'labs') this.sharedDirs.push(`${entry.path}/`);
       const isShipped = PROJECT_PATH.test(entry.path) || (isProject && PROJECT_DIRS.has(entry.name));
       if (entry.kind === 'directory' && isShipped) this.result.others.push(`${entry.path}/`);
       else await this.visit(entry, depth + 1, nesting);
@@ -104,16 +109,16 @@ class Search {
       .sort((a, b) => Number(a.named === null) - Number(b.named === null));
     for (const { file, named } of files.slice(0, MAX_SOURCE_FILES)) {
       const { name, path } = file;
-      const isTypeScript = TYPESCRIPT_EXTENSION.test(name);
+      const countsByName = TYPESCRIPT_EXTENSION.test(name) && !this.sharedDirs.some((dir) => path.startsWith(dir));
       try {
         const decoded = decodeSource(await file.read(MAX_FILE_BYTES));
         const text = isOnlineText(name) ? textOfHtml(decoded) : decoded;
-        const lab = labTagged(labs, text, named) ?? (isTypeScript ? named : null) ?? labExported(labs, text);
-        const isAnswer = lab === null ? isTypeScript : text.includes('export') || isTypeScript;
+        const lab = labTagged(labs, text, named) ?? (countsByName ? named : null) ?? labExported(labs, text);
+        const isAnswer = lab === null ? countsByName : text.includes('export') || countsByName;
         if (isAnswer && !isShippedStarter(path, lab, text)) result.sources.push({ path, lab, text });
         else result.others.push(path);
       } catch (error) {
-        if (isTypeScript || named !== null) result.unreadable.push({ path, lab: named, error: error as Error });
+        if (countsByName || named !== null) result.unreadable.push({ path, lab: named, error: error as Error });
         else result.others.push(path);
       }
     }
@@ -127,8 +132,8 @@ class Search {
 
 /** Directories that hold the reference solution or variants of it, even if only a part of the project is handed in. */
 const PROJECT_PATH =
-  /(?:^|\/)(?:chapters[^/]*\/(?:\d\d-[^/]+|commands|runtime|security|simulator|testing)|\d\d-[^/]+\/(?:right|wrong)|labs[^/]*\/(?:bugs|runner))$/i;
-/** A student may use these names too, so they are skipped only in a whole project. */
+  /(?:^|\/)(?:chapters[^/]*\/(?:\d\d-[^/]+|commands|runtime|security|simulator|testing)|\d\d-[^/]+\/(?:right|wrong)|solutions[^/]*\/\d\d-[^/]+\/steps|labs[^/]*\/(?:bugs|runner))$/i;
+/** Too large to search. A student may use these names too, so they are skipped only in a whole project. */
 const PROJECT_DIRS = new Set([
   'bench',
   'chapters',

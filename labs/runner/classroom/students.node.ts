@@ -8,7 +8,7 @@ import type { Lab } from '../project.node.js';
 import { ARCHIVE_EXTENSION, openArchive, STUDENT_LIMITS } from './archives.node.js';
 import type { Directory, Entry } from './entries.node.js';
 import { type LmsStudent, parseLmsName, prefixBefore } from './names.js';
-import { stemOf } from './student-files.node.js';
+import { isProjectRoot, stemOf } from './student-files.node.js';
 
 /** A top-level file or directory, and whose it is. */
 export interface Upload {
@@ -35,6 +35,7 @@ export async function findStudents(
   root: Entry,
   excludedPaths: readonly string[],
 ): Promise<Upload[][]> {
+  if (root.kind === 'directory' && isProjectRoot(root.list())) return [[{ entry: root, label: root.name, lms: null }]];
   const listed = (await listRoot(root)).filter((entry) => !isOutput(entry) && !excludedPaths.includes(entry.path));
   const entries: Entry[] = [];
   for (const entry of listed) for (const each of await expand(entry, listed.length === 1)) entries.push(each);

@@ -1,12 +1,13 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { zipSync } from 'fflate';
 import { packTar } from 'modern-tar';
+import { globSync } from 'tinyglobby';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { findLab, type Lab, loadLabs, projectWorkspace, readText } from '../project.node.js';
-import { findSubmissions } from './submissions.node.js';
+import { findLab, type Lab, loadLabs, projectRoot, projectWorkspace, readText } from '../project.node.js';
+import { findSubmission, findSubmissions } from './submissions.node.js';
 
 const labs = await loadLabs();
 const LAB = findLab(labs, '11');
@@ -159,6 +160,7 @@ describe('a whole project', () => {
     'labs/runner/migration/released/e9dccb3/11-session-buckets.txt': ANSWER,
     'solutions/11-session-buckets/right/other.ts': ANSWER,
     'node_modules/zoowalk/expiry-queue.ts': ANSWER,
+    'new-folder/scenarios/expiry-queue.ts': 'export const scenario = {};',
     'site/plugins/source-symbols.ts': '// @lab 11.2',
   };
   const OWN = 'labs/11-session-buckets/expiry-queue.ts';
@@ -182,6 +184,42 @@ describe('a whole project', () => {
   test('may have the answer in the starter', async () => {
     write(under('alice/', { ...SHIPPED, 'labs/11-session-buckets/starter/expiry-queue.ts': version(1) }));
     expect(await find()).toEqual([['alice', '11', 'alice/labs/11-session-buckets/starter/expiry-queue.ts']]);
+  });
+});
+
+describe('a clone of this checkout', () => {
+  const learnerFiles = labs.map(({ folder, manifest }) => `labs/${folder}/${manifest.file}*`);
+  const generated = ['**/node_modules', 'dist', 'coverage', 'data', 'autograder', 'site/{api,build*}'];
+  const paths = globSync('**', { cwd: projectRoot, ignore: [...learnerFiles, ...generated] });
+  const CLONE: Files = Object.fromEntries(paths.map((path) => [path, readFileSync(join(projectRoot, path))]));
+  const CAPSTONE = findLab(labs, '33');
+  const NOTHING = [expect.any(String), expect.any(String), expect.stringMatching(/^missing: .* not found, only /)];
+
+  test('has no submission, as a directory or as a zip with CRLF line endings', async () => {
+    const withCrlf = paths.map((path) => [path, String(CLONE[path]).replaceAll('\n', '\r\n')]);
+    write({ ...under('alice/', CLONE), 'bob.zip': zip(under('zoowalk-main/', Object.fromEntries(withCrlf))) });
+    for (const lab of [null, CAPSTONE]) {
+      expect(await find(lab)).toEqual([NOTHING, NOTHING]);
+      for (const name of ['alice', 'bob.zip']) expect(await find(lab, name)).toEqual([NOTHING]);
+    }
+    expect(await findSubmission(labs, join(dir, 'alice'), CAPSTONE)).toMatchObject({
+      candidates: null,
+      passedOver: [],
+    });
+  });
+
+  test("has the student's own files, also in odd places and as copies of the project's", async () => {
+    const own = {
+      'labs/33-outlook/zab.ts': readText(projectWorkspace.referenceFile(CAPSTONE)),
+      'labs/33-outlook/steps/02-power-loss.ts': '// 1',
+      'draft.ts': '// 2',
+      'my work/final.txt': `${readText(projectWorkspace.starterFile(CAPSTONE))}// 3`,
+      'solutions/33-outlook/zab.ts': readText(join(projectRoot, 'solutions/33-outlook/steps/01-replicate-a-write.ts')),
+      'traces/mine.ts': readText(projectWorkspace.starterFile(CAPSTONE)).replaceAll('@lab', ''),
+    };
+    write({ 'alice.zip': zip({ ...CLONE, ...own }) });
+    const [row = []] = await find(CAPSTONE);
+    expect(row.slice(2).sort()).toEqual(Object.keys(under('alice.zip/', own)).sort());
   });
 });
 
