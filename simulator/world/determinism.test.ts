@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { forbidNondeterminism, guardDeterminism, NondeterminismError } from '#simulator/world/determinism.js';
+import { queueMacrotask } from '#simulator/world/macrotask.js';
 import { Simulation } from '#simulator/world/simulation.js';
 
 const FORBIDDEN: Record<string, () => unknown> = {
@@ -105,6 +106,19 @@ describe('in a simulation', () => {
     });
     expect(outcomes).toEqual(['allowed', 'allowed']);
     expect(outcome(() => performance.now())).toBe('allowed');
+  });
+
+  test('a simulation that a timed-out test has left running does not guard the next test', async () => {
+    const simulation = new Simulation({ seed: 1 });
+    for (let i = 0; i < 20; i++) simulation.schedule(i, () => {});
+    const abandoned = simulation.runUntilIdle();
+    const outcomes = new Set<string>();
+    while (!simulation.isIdle) {
+      await new Promise<void>(queueMacrotask);
+      outcomes.add(outcome(() => Math.random()));
+    }
+    await abandoned;
+    expect([...outcomes]).toEqual(['allowed']);
   });
 
   test('two concurrent simulations are both guarded, and release the guard when they finish', async () => {

@@ -11,8 +11,7 @@
  * `node:crypto`, `node:timers` and `node:fs`, or `process`. A lint rule restricts those to `*.node.ts` files.
  *
  * Between events the guard is inactive, because other code shares the event loop (a test runner has its own timers).
- * One limitation is that an unrelated task is also guarded if it runs between an event and the end of that event's
- * promise callbacks.
+ * In a browser, however, it stays active until the next event, so an unrelated task that runs before then is guarded too.
  */
 
 /** Thrown when simulated code calls a nondeterministic function. */
@@ -21,9 +20,9 @@ export class NondeterminismError extends Error {
 }
 
 export interface DeterminismGuard {
-  /** Makes the guarded functions throw until the matching `leave`. */
+  /** Makes the guarded functions throw until `leave`. */
   enter(): void;
-  /** Undoes one `enter`. Calls may be nested. */
+  /** Does nothing if this guard is inactive. Other guards may still be active. */
   leave(): void;
   /** Restores the original functions, unless another guard is still installed. */
   remove(): void;
@@ -33,10 +32,7 @@ export interface DeterminismGuard {
 export function forbidNondeterminism(): () => void {
   const guard = guardDeterminism();
   guard.enter();
-  let forbidden = true;
   return () => {
-    if (!forbidden) return;
-    forbidden = false;
     guard.leave();
     guard.remove();
   };
@@ -46,12 +42,15 @@ export function forbidNondeterminism(): () => void {
 export function guardDeterminism(): DeterminismGuard {
   if (guardCount++ === 0) restore = replaceFunctions();
   let removed = false;
+  let isActive = false;
   return {
     enter: () => {
-      depth++;
+      if (!isActive) depth++;
+      isActive = true;
     },
     leave: () => {
-      depth--;
+      if (isActive) depth--;
+      isActive = false;
     },
     remove: () => {
       if (removed) return;

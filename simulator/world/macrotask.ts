@@ -5,11 +5,13 @@
  * determinism guard replaces it. The order of simulated events does not depend on it.
  */
 
+/** Whether no other task can run between two callbacks that are queued together. That holds in Node, not in a browser. */
+export const KEEPS_TASKS_TOGETHER: boolean = typeof setImmediate === 'function';
+
 /** Runs `callback` in its own task. Callbacks run in FIFO order. */
-export const queueMacrotask: (callback: () => void) => void =
-  typeof setImmediate === 'function'
-    ? createImmediateScheduler(setImmediate)
-    : createMessageChannelScheduler(new MessageChannel());
+export const queueMacrotask: (callback: () => void) => void = KEEPS_TASKS_TOGETHER
+  ? createImmediateScheduler(setImmediate)
+  : createMessageChannelScheduler(new MessageChannel());
 
 function createImmediateScheduler(schedule: typeof setImmediate): (callback: () => void) => void {
   return (callback) => void schedule(callback);

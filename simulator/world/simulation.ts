@@ -12,8 +12,8 @@
  */
 
 import type { Timer } from '#00-introduction/world.js';
-import { type DeterminismGuard, guardDeterminism } from '#simulator/world/determinism.js';
-import { queueMacrotask } from '#simulator/world/macrotask.js';
+import { guardDeterminism } from '#simulator/world/determinism.js';
+import { KEEPS_TASKS_TOGETHER, queueMacrotask } from '#simulator/world/macrotask.js';
 import { SimulatedNetwork } from '#simulator/world/network/simulated-network.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { SimulatedMachine } from '#simulator/world/simulated-machine.js';
@@ -205,39 +205,33 @@ export class Simulation {
       await new Promise<void>((resolve, reject) => {
         let events = 0;
         const next = (): void => {
+          guard.leave();
           try {
             if (isDone() || this.isIdle) resolve();
             else if (events++ === maxEvents) throw this.error(`still running after ${maxEvents} events`);
             else {
-              this.runGuarded(guard);
-              queueMacrotask(afterPromises);
+              // The guard stays active, so that it also covers the event's promise callbacks.
+              guard.enter();
+              this.timeline.runNext();
+              queueNext();
             }
           } catch (error) {
+            guard.leave();
             reject(error);
           }
         };
-        const afterPromises = (): void => {
-          guard.leave();
-          next();
+        const queueNext = (): void => {
+          queueMacrotask(next);
+          // Other tasks run between events, such as the tests after one that timed out and left this loop running.
+          if (KEEPS_TASKS_TOGETHER) queueMacrotask(guard.leave);
         };
         // Let the caller's pending promise callbacks run before the first event.
-        queueMacrotask(next);
+        queueNext();
       });
     } finally {
       guard.remove();
       this.isRunning = false;
       this.timeline.lastMachine = null;
-    }
-  }
-
-  /** Leaves the guard active, so that it also covers the event's promise callbacks. */
-  private runGuarded(guard: DeterminismGuard): void {
-    guard.enter();
-    try {
-      this.timeline.runNext();
-    } catch (error) {
-      guard.leave();
-      throw error;
     }
   }
 
