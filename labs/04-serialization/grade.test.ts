@@ -48,7 +48,7 @@ unit(
     const archive = attempt.construct('archive', BinaryOutputArchive, 16);
     for (let value = 1; value <= 4; value++) archive.writeInt(value);
     attempt.equal(archive.capacityBytes, 16);
-    attempt.equal(archive.position, 16);
+    attempt.equal(archive.position, 16, 'archive.position');
   },
 );
 

@@ -41,9 +41,13 @@ unit({ gap: '08.1', name: 'the current vote contains the new state', invariant: 
 
 /** @param error the rejection reason of a promise, or its result */
 function expectError(attempt: Attempt, error: unknown, type: new (...args: never[]) => Error): void {
-  attempt.throws(() => {
-    if (error instanceof Error) throw error;
-  }, type);
+  attempt.throws(
+    () => {
+      if (error instanceof Error) throw error;
+    },
+    type,
+    'the result of runRole',
+  );
 }
 
 // ------------------------------------------------------------------------------------------ 08.2 lookForLeader

@@ -214,7 +214,8 @@ unit(
     await server.replyUntilDone(interrupted);
     await server.replyUntilDone(server.tree.refresh());
     const added = server.drainEmitted().filter((change) => change.startsWith('added'));
-    attempt.assert(added.length <= paths.length, 'each new node is added once', added.join(', '));
+    if (added.length > paths.length)
+      attempt.fail('each new node is added once', added.join(', '), 'the emitted changes');
   },
 );
 

@@ -9,6 +9,7 @@ import { budget, compared, explored, simulated, USE_BIGINTS, unit } from '../run
 import { ROUND_COMPARISON } from './grade-calls.js';
 import {
   candidate,
+  candidateOf,
   countNotifications,
   elect,
   ensemble,
@@ -48,7 +49,7 @@ unit(
     attempt.equal(isBetter(candidate(1, 2, 0), candidate(3, 1, 99), three), true);
     attempt.equal(isBetter(candidate(3, 1, 99), candidate(1, 2, 0), three), false);
     // This server has entered epoch 2 but has no transaction from that epoch yet.
-    const empty = { ...candidate(1, 1, 5), peerEpoch: 2n };
+    const empty = candidateOf({ ...candidate(1, 1, 5), peerEpoch: 2n });
     attempt.equal(isBetter(empty, candidate(3, 1, 99), three), true);
     attempt.equal(isBetter(candidate(3, 1, 99), empty, three), false);
   },

@@ -139,7 +139,7 @@ unit({ gap: '27.5', name: 'deletes the outdated files and returns them', invaria
   const dirs = new InMemoryDirs(attempt, names);
   attempt.record('purge(dirs, 2)');
   const removed = await purge(dirs, 2);
-  attempt.equal(removed.map(({ name }) => name).sort(), ['log.1', 'snapshot.0', 'snapshot.10']);
+  attempt.equal(removed.map(({ name }) => name).sort(), ['log.1', 'snapshot.0', 'snapshot.10'], 'the result of purge');
   attempt.equal(
     dirs.remaining,
     names.filter((name) => !removed.some((file) => file.name === name)),

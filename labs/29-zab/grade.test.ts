@@ -134,7 +134,7 @@ unit(
     const leader = new ScriptedPeer(attempt, 'the leader');
     leader.send(leaderInfo(6));
     const accept = attempt.function('acceptEpoch', acceptEpoch);
-    attempt.equal(await peek(accept(leader.channel, epochs, stateOf(4, 3).zxid)), 6n);
+    attempt.equal(await peek(accept(leader.channel, epochs, stateOf(4, 3).zxid)), 6n, 'the result of acceptEpoch');
     attempt.equal(leader.received, ['ACKEPOCH 0x400000003, data 4'], 'the packets that the leader received');
     attempt.equal(epochs.accepted, 6n, 'the accepted epoch on its disk');
   },

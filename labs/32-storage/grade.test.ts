@@ -43,7 +43,11 @@ unit({ gap: '32.1', name: 'the newest snapshot is loaded', invariant: NO_SILENT_
   const result = loadNewestSnapshot(files, files.log, SETTINGS);
   attempt.equal(result?.lastTimeMs, 0x20, 'the zxid of the loaded snapshot');
   attempt.equal(result?.skipped, [], 'skipped');
-  attempt.equal(loadNewestSnapshot(new FakeDataFiles(attempt, ['log.1']), files.log, SETTINGS), null);
+  attempt.equal(
+    loadNewestSnapshot(new FakeDataFiles(attempt, ['log.1']), files.log, SETTINGS),
+    null,
+    'the result without a snapshot',
+  );
 });
 
 unit({ gap: '32.1', name: 'a corrupt snapshot is skipped with a warning', invariant: NO_SILENT_LOSS }, (attempt) => {

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { thrownBy } from '#tests/harness/thrown-by.js';
 import { Attempt, Mismatch } from './attempt.js';
 
 class Queue {
@@ -63,4 +64,50 @@ test('a call that throws ends its indentation', () => {
   attempt.throws(fail, Error);
   attempt.record('what comes next');
   expect(attempt.trace().sent).toEqual(['fail()', 'what comes next']);
+});
+
+describe('the mark of a failure', () => {
+  const ON_CALL = '^^^ the check fails on this call';
+  const AT_END = '(the check fails here)';
+
+  /** The lines of the trace from the second call on. */
+  function traceOf(check: (attempt: Attempt, queue: Queue) => void): string[] {
+    const attempt = new Attempt();
+    const queue = attempt.construct('queue', Queue);
+    queue.add('a');
+    attempt.log.markFailure(thrownBy(Mismatch, () => check(attempt, queue)).callTick);
+    return attempt.trace().sent.slice(2).join('\n').split('\n');
+  }
+
+  test('is below the call whose result is wrong, not below a call nested in it', () => {
+    const trace = traceOf((attempt, queue) => {
+      const count = queue.each(() => queue.add('b'));
+      attempt.equal(count, 7);
+    });
+    expect(trace).toEqual(['queue.each(() => …)', ON_CALL, "  queue.add('b')"]);
+  });
+
+  test('is below a nested call whose result is wrong', () => {
+    const trace = traceOf((attempt, queue) => queue.each(() => attempt.equal(queue.add('b'), 7)));
+    expect(trace).toEqual(['queue.each(() => …)', "  queue.add('b')", `  ${ON_CALL}`]);
+  });
+
+  test('names no call if the value has a subject, or if something happened since the call', () => {
+    expect(traceOf((attempt, queue) => attempt.equal(queue.add('b'), 7, 'it'))).toEqual(["queue.add('b')", AT_END]);
+    const trace = traceOf((attempt, queue) => {
+      const count = queue.add('b');
+      attempt.record('time passes');
+      attempt.equal(count, 7);
+    });
+    expect(trace).toEqual(["queue.add('b')", 'time passes', AT_END]);
+  });
+
+  test('is not left out of a long trace', () => {
+    const trace = traceOf((attempt, queue) => {
+      for (let i = 0; i < 20; i++) queue.add('b');
+      const count = queue.each(() => attempt.record('it is told of one'));
+      attempt.equal(count, 7);
+    });
+    expect(trace.at(-1)).toBe(AT_END);
+  });
 });

@@ -16,6 +16,8 @@ export class Mismatch extends Error {
   readonly got: string;
   /** The safety invariant, if the failure violates one. See `Attempt.safety`. */
   violated: SafetyInvariant | undefined;
+  /** The tick of the call whose result was checked, if that is certain. */
+  callTick: number | null = null;
 
   constructor(subject: string | null, lastCall: string | undefined, expected: string, got: string) {
     super(`${subject ?? lastCall ?? 'the result'}: expected ${expected}, got ${got}`);
@@ -46,6 +48,8 @@ export class Attempt {
   protected causeTick = 0;
   /** The latest call at each nesting depth, outermost first. */
   private lastCallAtDepth: string[] = [];
+  /** The tick of the call that has just returned; null once anything else is recorded. */
+  private returnedTick: number | null = null;
   /** The number of calls in progress. It is positive inside a callback from the learner's code. */
   private depth = 0;
   private isRecordingPaused = false;
@@ -79,6 +83,7 @@ export class Attempt {
    */
   record(description: string, message?: Step['message']): void {
     if (this.isRecordingPaused) return;
+    this.returnedTick = null;
     this.nextTick();
     this.causeTick = this.tick;
     const line = this.currentLine();
@@ -124,9 +129,11 @@ export class Attempt {
 
   private readonly enterCall: CallListener = (call) => {
     this.record(call);
+    const tick = this.isRecordingPaused ? null : this.tick;
     this.depth++;
     return () => {
       this.depth--;
+      this.returnedTick = tick;
     };
   };
 
@@ -166,7 +173,9 @@ export class Attempt {
 
   /** @throws {Mismatch} always */
   fail(expected: string, got: string, subject?: string): never {
-    throw new Mismatch(subject ?? null, this.lastCall, expected, got);
+    const mismatch = new Mismatch(subject ?? null, this.lastCall, expected, got);
+    if (subject === undefined) mismatch.callTick = this.returnedTick;
+    throw mismatch;
   }
 
   /**

@@ -76,7 +76,9 @@ export const USE_BIGINTS =
 export function unit(options: CheckOptions, run: (attempt: Attempt) => void | Promise<void>): void {
   register('unit', options, async () => {
     const attempt = await startAttempt();
-    return { error: await captureError(async () => run(attempt)) };
+    const error = await captureError(async () => run(attempt));
+    if (error !== null) attempt.log.markFailure(error.thrown instanceof Mismatch ? error.thrown.callTick : null);
+    return { error };
   });
 }
 

@@ -22,6 +22,8 @@ export interface Step extends Position {
   readonly line?: number | undefined;
   /** For a step of a model in which a server receives a message. */
   readonly message?: { readonly from: string; readonly text: string } | undefined;
+  /** Shown on a line below the step. */
+  readonly mark?: string;
 }
 
 /** The latest prints are kept, because the failure is at the end. */
@@ -67,6 +69,17 @@ export class StepLog {
     this.addedCount++;
     if (isPrint(step)) this.addPrint(step);
     else this.all.push(step);
+  }
+
+  /** @param callTick that of the call whose result is wrong; null marks the end of the steps instead */
+  markFailure(callTick: number | null): void {
+    const calls = this.all.filter((step) => !isPrint(step));
+    if (calls.length < 2) return;
+    // A summary may leave out any earlier call.
+    const call = calls.slice(-TAIL_CALLS).find(({ tick }) => tick === callTick);
+    const step = call ?? (this.all.at(-1) as Step);
+    const mark = call ? `${'  '.repeat(call.depth)}^^^ the check fails on this call` : '(the check fails here)';
+    this.all[this.all.indexOf(step)] = { ...step, mark };
   }
 
   discardPrints(): void {
@@ -119,7 +132,9 @@ const clip = (text: string): string =>
 
 export { formatPrint };
 
-export function formatStep({ kind, depth, machine, text, line }: Step): string {
+export function formatStep({ mark, ...step }: Step): string {
+  if (mark !== undefined) return `${formatStep(step)}\n${mark}`;
+  const { kind, depth, machine, text, line } = step;
   if (kind === 'print') return '  '.repeat(depth) + formatPrint(machine, text);
   return `${'  '.repeat(depth)}${text}${line === undefined ? '' : ` (your line ${line})`}`;
 }

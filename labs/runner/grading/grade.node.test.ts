@@ -81,3 +81,13 @@ test('a lab without a benchmark reports the layer as none', async () => {
   rmSync(workspace.labFile(lab, 'grade.bench.ts'));
   expect((await grade(workspace, lab, { runner, only })).layers.benchmark).toBe('none');
 });
+
+test("a unit check's report marks the call that failed", async () => {
+  const slip = 'bucketAfter(timeMs: number): number {\n    if (timeMs === 2000) return timeMs;';
+  writeFileSync(workspace.learnerFile(lab), answer.replace(/bucketAfter\(\w+: number\): number \{/, slip));
+  const result = await grade(workspace, lab, { runner, only: ['u2'] });
+  const theme = new Theme({ width: 80, hasColor: false, hasUnicode: true });
+  expect(formatReport(result, createReportContext(lab, result), theme)).toMatch(
+    /queue\.bucketAfter\(2000\)\n +\^\^\^ the check fails on this call\n/,
+  );
+});
