@@ -50,7 +50,9 @@ export class Clients {
     const leads = role?.kind === 'leader' && role.epoch === currentEpoch ? ` leads epoch ${currentEpoch}, and` : '';
     const serves = (): string => `server ${id}${leads} serves ${formatHistory(shown)}`;
     const fail = (zxid: Zxid, harm: string, contrast = ''): never =>
-      this.attempt.fail(SAME_WRITES, `${formatZxid(zxid)} is ${harm}: ${serves()}${contrast}`, HARM);
+      this.attempt
+        .safety('replicas-agree')
+        .fail(SAME_WRITES, `${formatZxid(zxid)} is ${harm}: ${serves()}${contrast}`, HARM);
 
     const late = shown.find((zxid, index) => zxid <= (shown[index - 1] ?? NO_ZXID));
     if (late !== undefined) fail(late, shown.indexOf(late) < shown.lastIndexOf(late) ? 'repeated' : 'out of order');
@@ -80,9 +82,11 @@ export class Clients {
     const [name, seen] = [formatZxid(zxid), formatHistory(this.seen)];
     if (this.witness !== null && !this.ensemble.committed.includes(zxid)) {
       const expected = `no client sees ${name}, because it is not committed`;
-      this.attempt.fail(expected, `${name} is extra: server ${this.witness} has served ${seen}, and now ${got}`, HARM);
+      const served = `server ${this.witness} has served ${seen}, and now ${got}`;
+      this.attempt.safety('replicas-agree').fail(expected, `${name} is extra: ${served}`, HARM);
     }
-    return this.attempt.fail(`${name} stays, because clients have seen ${seen}`, `${name} is lost: ${got}`, HARM);
+    const expected = `${name} stays, because clients have seen ${seen}`;
+    return this.attempt.safety('committed-writes-survive').fail(expected, `${name} is lost: ${got}`, HARM);
   }
 }
 

@@ -172,7 +172,6 @@ function run(
     model.ensemble.record(() => '  ^^^ the mistake');
   };
   const failedRun = (error: unknown, isHarmful: boolean): FailedRun => {
-    if (error instanceof Mismatch) error.violated ??= violated;
     return { scenario, moves, error, isHarmful, length, mistakeMoves: mistake?.moveCount ?? moves.length };
   };
   try {
@@ -183,16 +182,18 @@ function run(
       else model.apply(move);
     }
   } catch (error) {
-    if (error instanceof Mismatch) violated ??= error.violated;
-    const isHarmful = error instanceof Mismatch && (error.subject === HARM || error.subject === 'progress');
-    if (!isHarmful || mistake === null) return failedRun(error, isHarmful);
+    if (!(error instanceof Mismatch)) return failedRun(error, false);
+    const isHarmful = error.subject === HARM || error.subject === 'progress';
+    if (mistake === null) return failedRun(error, isHarmful);
     const cause = `${mistake.invariant}, at the mistake. Expected: ${mistake.expected}. Got: ${mistake.got}`;
-    return failedRun(new Mismatch(cause, undefined, error.expected, error.got), isHarmful);
+    return failedRun(withCause(cause, error, violated ?? error.violated), isHarmful);
   }
   if (mistake === null) return null;
-  const cause = `${mistake.invariant}, at the mistake. ${NO_HARM_YET}`;
-  return failedRun(new Mismatch(cause, undefined, mistake.expected, mistake.got), false);
+  return failedRun(withCause(`${mistake.invariant}, at the mistake. ${NO_HARM_YET}`, mistake, violated), false);
 }
+
+const withCause = (cause: string, { expected, got }: Mismatch | Mistake, violated?: SafetyInvariant): Mismatch =>
+  Object.assign(new Mismatch(cause, undefined, expected, got), { violated });
 
 /** Folds the steps before the first write, if they are one election and complete handshakes: no fault, mistake or print. */
 function foldHandshake({ log }: Attempt, { ensemble }: Model, leader: Server): void {

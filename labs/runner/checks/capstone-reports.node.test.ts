@@ -163,6 +163,7 @@ describe("a step's report", async () => {
     expect(isTrue(failure), failure.message).toBe(true);
     expect(HEADLINE.exec(failure.got)?.[2]).toBe(harm);
     expect(summary).toHaveLength(length);
+    expect(failure.violated).toBeDefined();
   });
 
   test.each([
@@ -175,12 +176,7 @@ describe("a step's report", async () => {
       '1:2 is extra: server 2 serves [1:1 1:2 2:1]',
     ],
     [3, 'zxid > commonZxid)', 'zxid > commonZxid).reverse()', 'server 3 has [1:2 1:1], but its leader has [1:1 1:2]'],
-    [
-      3,
-      'storage.installSnapshot(message.snapshot);',
-      '',
-      'the leader has sent 1:2 to server 2, which has not stored it',
-    ],
+    [3, 'storage.installSnapshot(message.snapshot);', '', '1:2 is lost: server 2 serves [1:1 2:1]'],
     [3, 'txn.zxid <= deliveredZxid', 'false', 'NEWLEADER to server 2 before COMMIT(1:2)'],
     [3, 'zxid > commonZxid', 'false', 'NEWLEADER to server 2 before PROPOSAL(1:2)'],
     [4, ' && zxid <= deliveredZxid)', ')', 'server 3 has kept 3:1, so it owes no ACK'],
