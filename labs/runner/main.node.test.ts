@@ -403,15 +403,15 @@ test("class writes CSV and JSON, and leaves the teacher's files untouched", asyn
   expect(out).toMatch(/Most frequent failures:\n +2 times {2}u9 /);
   const csv = readFileSync(workspace.path('out/grades.csv'), 'utf8').split('\r\n');
   expect(csv[0]).toMatch(
-    /^student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,.*,s1,.*,c1,.*b1,referenceSimilarity,closestStudent,closestSimilarity,violated,studentName,studentId,late,file,passedOver$/,
+    /^student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,.*,s1,.*,c1,.*b1,referenceSimilarity,closestStudent,closestSimilarity,violated,studentName,studentId,late,file,passedOver,step$/,
   );
   expect(csv[1]).toMatch(
     new RegExp(
       String.raw`^alice,${lab.folder},${lab.manifest.points},${lab.manifest.points},passed,,,,[\d.]+,1,zoowalk [\d.]+,1,1,`,
     ),
   );
-  expect(csv[1]).toMatch(/,100,grace,\d+,+alice\/expiry-queue.ts,$/);
-  expect(csv[2]).toMatch(/^bob,.*,0,{4,}bob\/expiry-queue.ts,$/);
+  expect(csv[1]).toMatch(/,100,grace,\d+,+alice\/expiry-queue.ts,,$/);
+  expect(csv[2]).toMatch(/^bob,.*,0,{4,}bob\/expiry-queue.ts,,$/);
   expect(out).toContain('alice, lab 11: 100% like the reference');
   expect(csv).toHaveLength(1 + 8 + 1);
   expect(existsSync(workspace.learnerFile(lab))).toBe(false);
@@ -554,7 +554,9 @@ test("the capstone's first step ends on three real servers, and the second shows
 
   // The compiler's message is all that a type error shows, although this file runs and fails a step.
   writeFileSync(workspace.learnerFile(capstone), `${answers[0]?.text}\nconst count: number = 'three';`);
-  expect((await run(['capstone'])).out).toMatch(/^\s*Lab 33.*\s+\S types\s+0 of 50 points\s+.*does not compile/);
+  const mistyped = (await run(['capstone'])).out;
+  expect(mistyped).toContain("Type 'string' is not assignable");
+  expect(mistyped).not.toMatch(/t\d|Unsafe/);
   // A slip does not send the learner back to step 1, nor start its demo again.
   writeFileSync(workspace.learnerFile(capstone), answers[0]?.text.replace('host.serve();', '') ?? '');
   const regressed = unwrapped((await run(['capstone'])).out);

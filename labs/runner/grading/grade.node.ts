@@ -117,7 +117,11 @@ class Grader {
     } finally {
       if (options.runner === undefined) runner.close();
     }
-    if (this.typeCheckError !== null) return;
+    if (this.typeCheckError !== null) {
+      // Some may have ended before the type check did.
+      this.checks = [];
+      return;
+    }
     if (options.withBenchmark === false || !this.hasBenchmark) return;
     const wantsBenchmark = only === null ? this.canBenchmark : only.some((id) => id.startsWith('b'));
     if (!wantsBenchmark) return;

@@ -141,11 +141,8 @@ const heading = ({ number, title }: ReportContext, theme: Theme): string => them
 // -------------------------------------------------------------------------------------------------- table
 
 /** A passing layer takes one line. Failing layers and layers that measure something list each check. */
-function formatTable(result: GradeResult, theme: Theme): string[] {
-  // The failures of a file that does not compile may be consequences, and would bury the compiler's message.
-  const layers: readonly Layer[] = result.layers.types === 'failed' ? ['types'] : LAYERS;
-  return layers.flatMap((layer) => formatLayer(layer, result, theme));
-}
+const formatTable = (result: GradeResult, theme: Theme): string[] =>
+  LAYERS.flatMap((layer) => formatLayer(layer, result, theme));
 
 function formatLayer(layer: Layer, result: GradeResult, theme: Theme): string[] {
   const state = result.layers[layer];
