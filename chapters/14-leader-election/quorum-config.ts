@@ -89,7 +89,7 @@ export function readQuorum(entries: Iterable<ConfigEntry>, options: QuorumOption
 }
 
 /** 2^63 - 1 is reserved on the wire for an observer without an ID. */
-const MAX_SERVER_ID = 2n ** 63n - 2n;
+export const MAX_SERVER_ID = 2n ** 63n - 2n;
 export const SERVER_ID_FORMAT = `an integer from 0 to ${MAX_SERVER_ID}`;
 
 function readKey(entry: ConfigEntry): { readonly kind: 'server' | 'group' | 'weight'; readonly id: ServerId } {

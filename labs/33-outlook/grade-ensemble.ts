@@ -1,5 +1,6 @@
 /** What the model's leaders and followers share: the servers, the quorums, and the ground truth of what is committed. */
-import { epochOf, type Storage, type Zxid } from '#33-outlook/capstone/zab-api.js';
+import { Buffer } from 'node:buffer';
+import { epochOf, type ServerId, type Storage, type Txn, type Zxid } from '#33-outlook/capstone/zab-api.js';
 import { type Attempt, SilentAttempt } from '../runner/checks/attempt.js';
 import type { SafetyInvariant } from '../runner/grading/safety.js';
 import {
@@ -50,9 +51,11 @@ export class Ensemble {
   /** If set, it receives the violations, and the run continues to show what harm they do. */
   onViolation: ((invariant: Invariant, describe: Describe, violates?: SafetyInvariant) => void) | null = null;
   private readonly attempt: Attempt;
+  private readonly txnBytes: Buffer;
 
   constructor(attempt: Attempt, scenario: Scenario) {
     this.attempt = attempt;
+    this.txnBytes = Buffer.alloc(scenario.txnBytes ?? 0);
     this.servers = scenario.servers.map((setup, index) => createServer(index + 1, setup));
     this.committed = parseHistory(scenario.committed);
     attempt.model = { state: () => viewServers(this.servers), actor: '' };
@@ -68,10 +71,15 @@ export class Ensemble {
     return this.servers[id - 1] as Server;
   }
 
+  /** @returns 0 for an ID that no server has */
+  readonly numberOf = (id: ServerId): number => this.servers.findIndex(({ sid }) => sid === id) + 1;
+
+  readonly toTxn = (zxid: Zxid): Txn => ({ zxid, bytes: this.txnBytes });
+
   isQuorum(ids: Iterable<number>): boolean {
-    const members = new Set(ids);
+    const members = [...ids];
     let balance = 0;
-    for (const { id, weight } of this.servers) balance += members.has(id) ? weight : -weight;
+    for (const { id, weight } of this.servers) balance += members.includes(id) ? weight : -weight;
     return balance > 0;
   }
 

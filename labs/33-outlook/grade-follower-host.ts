@@ -9,7 +9,6 @@ import {
   NO_ZXID,
   type Zxid,
 } from '#33-outlook/capstone/zab-api.js';
-import { sid } from '../runner/checks/quorum-kinds.js';
 import { reach } from '../runner/checks/situations.js';
 import type { Ensemble } from './grade-ensemble.js';
 import { SITUATIONS } from './grade-scenarios.js';
@@ -71,7 +70,7 @@ export class ModelFollowerHost implements FollowerHost {
     this.role = role;
     this.connection = role.connection;
     this.server = role.connection.follower;
-    this.id = sid(this.server.id);
+    this.id = this.server.sid;
     const epochs = ensemble.createStorage(this.server, (effect) => this.unlessEnded(effect), {
       accepted: (epoch) => this.checkAccepted(epoch),
       current: () => this.checkHistoryIsDurable('setCurrentEpoch'),
@@ -237,10 +236,11 @@ export class ModelFollowerHost implements FollowerHost {
     const { connection, server } = this;
     const { zxid } = message;
     const { unacknowledged } = connection;
-    const durable = server.history.slice(0, server.durableCount);
-    this.ensemble.require('durable-ack', durable.includes(zxid), () => [
+    const { history, durableCount } = server;
+    const isDurable = durableCount > 0 && history.lastIndexOf(zxid, durableCount - 1) >= 0;
+    this.ensemble.require('durable-ack', isDurable, () => [
       `an ACK once ${formatZxid(zxid)} is durable`,
-      `server ${server.id} has ${formatHistory(durable)} on disk`,
+      `server ${server.id} has ${formatHistory(history.slice(0, durableCount))} on disk`,
     ]);
     this.requireOrder(connection.sent.has('ACK NEWLEADER'), 'the ACK of NEWLEADER first', message);
     const wasProposed = this.firstAppendedZxid !== null && zxid >= this.firstAppendedZxid;

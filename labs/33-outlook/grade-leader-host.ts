@@ -1,6 +1,5 @@
 /** The model's `LeaderHost`. It checks each call against the invariants at the moment that the leader makes it. */
 
-import { Buffer } from 'node:buffer';
 import {
   epochZxid,
   type FollowerMessage,
@@ -8,10 +7,8 @@ import {
   type LeaderMessage,
   type LeaderStorage,
   NO_ZXID,
-  type Txn,
   type Zxid,
 } from '#33-outlook/capstone/zab-api.js';
-import { sid } from '../runner/checks/quorum-kinds.js';
 import { reach } from '../runner/checks/situations.js';
 import type { Ensemble } from './grade-ensemble.js';
 import { SITUATIONS } from './grade-scenarios.js';
@@ -29,9 +26,6 @@ import {
   type Server,
   type Term,
 } from './grade-state.js';
-
-const NO_BYTES = Buffer.alloc(0);
-export const toTxn = (zxid: Zxid): Txn => ({ zxid, bytes: NO_BYTES });
 
 export function createTerm(server: Server): Term {
   return {
@@ -82,18 +76,18 @@ export class ModelLeaderHost implements LeaderHost {
     this.ensemble = ensemble;
     this.term = term;
     this.server = server;
-    this.id = sid(server.id);
+    this.id = server.sid;
     const epochs = ensemble.createStorage(server, (effect) => this.unlessEnded(effect), {
       accepted: (epoch) => this.chooseEpoch(epoch),
       current: (epoch) => this.completeDiscovery(epoch),
     });
     this.storage = Object.defineProperties(epochs, {
       snapshotZxid: { get: () => server.history[server.snapshotCount - 1] ?? NO_ZXID },
-      log: { get: () => server.history.slice(server.snapshotCount).map(toTxn) },
+      log: { get: () => server.history.slice(server.snapshotCount).map(ensemble.toTxn) },
     }) as LeaderStorage;
   }
 
-  readonly isQuorum: LeaderHost['isQuorum'] = (ids) => this.ensemble.isQuorum([...ids].map(Number));
+  readonly isQuorum: LeaderHost['isQuorum'] = (ids) => this.ensemble.isQuorum([...ids].map(this.ensemble.numberOf));
 
   readonly takeSnapshot = (): ModelSnapshot => {
     const history = this.server.history.slice(0, this.server.deliveredCount);
@@ -102,9 +96,9 @@ export class ModelLeaderHost implements LeaderHost {
 
   readonly send: LeaderHost['send'] = (to, message) =>
     this.unlessEnded(() => {
-      const connection = this.term.connections.get(Number(to));
+      const connection = this.term.connections.get(this.ensemble.numberOf(to));
       if (connection === undefined) return;
-      this.ensemble.record(() => `  sends ${formatMessage(message)} to ${to}`);
+      this.ensemble.record(() => `  sends ${formatMessage(message)} to ${connection.follower.id}`);
       this.checkOrder(connection, message);
       this.checkContent(connection, message);
       connection.sent.add(message.type);
@@ -113,11 +107,11 @@ export class ModelLeaderHost implements LeaderHost {
 
   readonly disconnect: LeaderHost['disconnect'] = (id, reason) =>
     this.unlessEnded(() => {
-      const connection = this.term.connections.get(Number(id));
+      const connection = this.term.connections.get(this.ensemble.numberOf(id));
       if (connection === undefined) return;
-      this.ensemble.record(() => `  disconnects ${id}: ${reason}`);
-      this.term.connections.delete(Number(id));
-      this.term.disconnected.push(Number(id));
+      this.ensemble.record(() => `  disconnects ${connection.follower.id}: ${reason}`);
+      this.term.connections.delete(connection.follower.id);
+      this.term.disconnected.push(connection.follower.id);
       connection.toFollower.push(CLOSE);
     });
 

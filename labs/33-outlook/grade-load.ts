@@ -22,6 +22,8 @@ export const LOAD_SITUATIONS = {
   burst: 'the last writes are a burst',
 } as const;
 
+export const BROADCAST_EVENT = /PROPOSAL|COMMIT|ACK\(\d+:[1-9]|appends|delivers|on disk|into its snapshot/;
+
 /** The README's limit on batching, in writes. Every round has at least one. */
 const MAX_STALLED_ROUNDS = 200;
 const BURST_WRITES = 300;
@@ -59,26 +61,31 @@ export async function runUnderLoad(
   load.requireCompletion();
 }
 
-class Load {
+export class Load {
   readonly leader: Server;
+  /** How many delivered transactions stay in the leader's log. */
+  logCount = 20;
+  /** The most transactions that a disk writes in a round. */
+  diskBatch = Number.POSITIVE_INFINITY;
+  stalledDisks: readonly Server[] = [];
+  /** Whether the servers outside the quorum keep reconnecting. Otherwise, they are paused. */
+  private readonly isFlapping: boolean;
+  /** Whether a follower that the quorum needs is away. The leader may then step down, which ends the run. */
+  mayStepDown = false;
   private readonly model: Model;
   private readonly random: SeededRandom;
   private readonly term: Term;
   private readonly writesPerRound: number;
   /** For each server, the rounds that its messages and its disk writes take. */
   private readonly delays: readonly { readonly link: number; readonly disk: number }[];
-  /** Whether the servers outside the quorum keep reconnecting. Otherwise, they are paused. */
-  private readonly isFlapping: boolean;
   /** The round in which each entry of a queue was first seen. The key of a disk's queue is the server's role. */
   private readonly arrivals = new WeakMap<object, number[]>();
   /** The servers that are free of faults. */
   private quorum: readonly Server[] = [];
   private round = 0;
-  /** Whether a follower that the quorum needs is away. The leader may then step down, which ends the run. */
-  private mayStepDown = false;
 
-  /** @param ids a quorum that is serving */
-  constructor(model: Model, random: SeededRandom, ids: readonly number[]) {
+  /** @param ids a quorum with a leader */
+  constructor(model: Model, random: SeededRandom, ids: readonly number[], mayFlap = true) {
     const { servers } = model.ensemble;
     this.model = model;
     this.random = random;
@@ -86,7 +93,7 @@ class Load {
     this.term = this.leader.role as Term;
     this.writesPerRound = oneOf(random, [1, 1, 2]);
     this.delays = servers.map(() => ({ link: oneOf(random, [0, 1, 1, 2]), disk: oneOf(random, [0, 1, 1, 1, 2, 6]) }));
-    this.isFlapping = random.integer(2) === 0;
+    this.isFlapping = mayFlap && random.integer(2) === 0;
     this.restrictTo(ids);
     if (ids.length < servers.length && ids.every((id) => this.delays[id - 1]?.disk)) reach(LOAD_SITUATIONS.behind);
   }
@@ -104,7 +111,8 @@ class Load {
   /** Requires each server of the quorum to serve, and then to deliver several times, while writes keep coming. */
   requireDeliveries(): void {
     for (let pass = 0; pass < 3; pass++) {
-      const counts = this.quorum.map(({ deliveredCount }) => deliveredCount);
+      // A follower that is ahead is about to be truncated.
+      const counts = this.quorum.map(({ deliveredCount }) => Math.min(deliveredCount, this.leader.deliveredCount));
       const findStalled = (): Server | undefined =>
         this.quorum.find((each, index) => !each.isServing || each.deliveredCount <= (counts[index] ?? 0));
       for (let rounds = 0; rounds < MAX_STALLED_ROUNDS && findStalled(); rounds++) this.runRound(this.writesPerRound);
@@ -149,7 +157,8 @@ class Load {
   runRound(writes: number, isFlapping = this.isFlapping): void {
     const { model, leader, quorum } = this;
     this.round++;
-    for (let count = 0; count < writes && this.isLeading(); count++) model.apply({ kind: 'write', server: leader.id });
+    for (let count = 0; count < writes && this.isLeading() && leader.isServing; count++)
+      model.apply({ kind: 'write', server: leader.id });
     for (const server of model.ensemble.servers) {
       const isInQuorum = quorum.includes(server);
       if (server === leader || !(isInQuorum || isFlapping)) continue;
@@ -160,7 +169,7 @@ class Load {
     }
     if (!this.isLeading()) return;
     this.runDisk(leader);
-    if (leader.snapshotCount + 20 < Math.min(leader.deliveredCount, leader.durableCount))
+    while (leader.snapshotCount + this.logCount < Math.min(leader.deliveredCount, leader.durableCount))
       model.apply({ kind: 'compact', server: leader.id });
   }
 
@@ -181,8 +190,9 @@ class Load {
 
   private runDisk(server: Server): void {
     const { id, role, history, durableCount } = server;
-    if (role === null) return;
-    const due = this.takeDue(role, history.length - durableCount, this.delays[id - 1]?.disk ?? 0);
+    if (role === null || this.stalledDisks.includes(server)) return;
+    const length = Math.min(history.length - durableCount, this.diskBatch);
+    const due = this.takeDue(role, length, this.delays[id - 1]?.disk ?? 0);
     if (due > 0) this.model.apply({ kind: 'fsync some', server: id, count: due });
   }
 
@@ -196,7 +206,7 @@ class Load {
   }
 
   /** Drops the follower's connection with the messages in flight, and lets it open a new one. */
-  private reconnect({ id: server, role }: Server): void {
+  reconnect({ id: server, role }: Server): void {
     const { model, leader, term } = this;
     if (role !== null) model.apply({ kind: 'break', server });
     while (this.isLeading() && model.unreadAt(term, server))

@@ -3,15 +3,14 @@
  * own, and the check chooses the next one. The election is arbitrary: any server may lead, and any other may follow it.
  */
 
-import { epochOf, epochZxid, type Zab, zxid } from '#33-outlook/capstone/zab-api.js';
+import { epochOf, epochZxid, type Zab, type Zxid, zxid } from '#33-outlook/capstone/zab-api.js';
 import type { Attempt } from '../runner/checks/attempt.js';
-import { sid } from '../runner/checks/quorum-kinds.js';
 import { fingerprintOf } from '../runner/checks/search.js';
 import { reach } from '../runner/checks/situations.js';
 import { parseUnwritten } from '../runner/grading/unwritten.js';
 import { Ensemble } from './grade-ensemble.js';
 import { createConnection, ModelFollowerHost, observeAtFollower } from './grade-follower-host.js';
-import { createTerm, ModelLeaderHost, observeAtLeader, toTxn } from './grade-leader-host.js';
+import { createTerm, ModelLeaderHost, observeAtLeader } from './grade-leader-host.js';
 import { SITUATIONS } from './grade-scenarios.js';
 import {
   type Connection,
@@ -99,8 +98,8 @@ export class Model {
     else if (step.kind === 'fsync some') this.fsync(server, server.durableCount + step.count);
     else if (step.kind === 'fsync all') this.fsync(server, server.history.length);
     else if (step.kind === 'compact') {
-      const snapshot = server.history.slice(0, ++server.snapshotCount);
-      ensemble.record(() => `server ${id} moves ${formatZxid(lastOf(snapshot))} into its snapshot`);
+      const moved = server.history[server.snapshotCount++] as Zxid;
+      ensemble.record(() => `server ${id} moves ${formatZxid(moved)} into its snapshot`);
     } else {
       ensemble.record(() => `server ${id} ${step.kind === 'crash' ? 'loses power, and restarts' : 'times out'}`);
       if (step.kind === 'crash') server.history.length = server.durableCount;
@@ -187,21 +186,20 @@ export class Model {
   private receiveAtLeader(connection: Connection): void {
     const { term, follower } = connection;
     const message = connection.toLeader.shift();
-    const from = sid(follower.id);
     if (message === undefined || message.type === 'CLOSE') {
       this.connections = this.connections.filter((each) => each !== connection);
       if (term.connections.get(follower.id) !== connection) return;
-      this.ensemble.record(() => `server ${term.server.id} loses its connection to ${from}`);
+      this.ensemble.record(() => `server ${term.server.id} loses its connection to ${follower.id}`);
       term.connections.delete(follower.id);
-      this.callLeader(term, () => term.machine?.onDisconnect(from));
+      this.callLeader(term, () => term.machine?.onDisconnect(follower.sid));
       return;
     }
     if (message.type === 'FOLLOWERINFO') term.connections.set(follower.id, connection);
     // The leader has closed this connection.
     if (term.connections.get(follower.id) !== connection) return;
-    this.ensemble.recordMessage(term.server.id, follower.id, () => formatMessage(message), ` from ${from}`);
+    this.ensemble.recordMessage(term.server.id, follower.id, () => formatMessage(message), ` from ${follower.id}`);
     observeAtLeader(connection, message);
-    this.callLeader(term, () => term.machine?.onMessage(from, message));
+    this.callLeader(term, () => term.machine?.onMessage(follower.sid, message));
   }
 
   private breakConnection({ connection: { toLeader, follower } }: Following): void {
@@ -224,7 +222,7 @@ export class Model {
     this.ensemble.record(() => `server ${server.id} appends a client's write, ${formatZxid(next)}`);
     server.history.push(next);
     term.history.push(next);
-    this.callLeader(term, () => term.machine?.onRequest(toTxn(next)));
+    this.callLeader(term, () => term.machine?.onRequest(this.ensemble.toTxn(next)));
   }
 
   private fsync(server: Server, count: number): void {
@@ -239,7 +237,7 @@ export class Model {
   private callLeader(term: Term, handler: () => void): void {
     this.call(handler);
     for (let id = term.disconnected.shift(); id !== undefined; id = term.disconnected.shift()) {
-      const followerId = sid(id);
+      const followerId = this.ensemble.server(id).sid;
       if (term.server.role === term) this.call(() => term.machine?.onDisconnect(followerId));
     }
   }

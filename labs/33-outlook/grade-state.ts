@@ -4,15 +4,19 @@ import {
   type FollowerMessage,
   type LeaderMessage,
   NO_ZXID,
+  type ServerId,
   type Snapshot,
   type ZabFollower,
   type ZabLeader,
   type Zxid,
   zxid,
 } from '#33-outlook/capstone/zab-api.js';
+import { sid } from '../runner/checks/quorum-kinds.js';
 
 export interface Server {
   readonly id: number;
+  /** The ID that the student's code sees. */
+  readonly sid: ServerId;
   /** 0 for a server without a vote. */
   readonly weight: number;
   acceptedEpoch: bigint;
@@ -90,9 +94,13 @@ export interface Scenario {
   readonly servers: readonly ServerSetup[];
   /** Default: nothing is committed. */
   readonly committed?: string;
+  /** The size of every transaction. Default: 0. */
+  readonly txnBytes?: number;
 }
 
 export interface ServerSetup {
+  /** Default: the server's number. */
+  readonly sid?: ServerId;
   readonly history?: string;
   /** Default: the epoch of the last transaction. */
   readonly currentEpoch?: number;
@@ -109,6 +117,7 @@ export function createServer(id: number, setup: ServerSetup): Server {
   const currentEpoch = BigInt(setup.currentEpoch ?? epochOf(lastOf(history)));
   return {
     id,
+    sid: setup.sid ?? sid(id),
     weight: setup.weight ?? 1,
     acceptedEpoch: BigInt(setup.acceptedEpoch ?? currentEpoch),
     currentEpoch,
@@ -126,8 +135,14 @@ export const connectionOf = ({ role }: Server): Connection | null =>
 
 export const lastOf = (history: readonly Zxid[]): Zxid => history.at(-1) ?? NO_ZXID;
 
-export const isPrefix = (prefix: readonly Zxid[], history: readonly Zxid[]): boolean =>
-  prefix.every((each, index) => each === history[index]);
+/** Only runs that end at their first violation have longer histories. */
+const LONG_HISTORY = 50;
+
+/** Every append is checked, so long histories that differ do so at their end, and only that is compared. */
+export function isPrefix(prefix: readonly Zxid[], history: readonly Zxid[]): boolean {
+  const start = prefix.length > LONG_HISTORY ? prefix.length - 2 : 0;
+  return prefix.slice(start).every((each, index) => each === history[start + index]);
+}
 
 /** The order of Zab's election: by current epoch, then by last zxid. */
 export const isMoreRecent = (one: Pick<Server, 'currentEpoch' | 'history'>, other: typeof one): boolean =>
@@ -142,7 +157,13 @@ export const parseHistory = (text = ''): Zxid[] =>
 
 export const formatZxid = (value: Zxid): string => `${epochOf(value)}:${value & 0xffff_ffffn}`;
 
-export const formatHistory = (history: readonly Zxid[]): string => `[${history.map(formatZxid).join(' ')}]`;
+/** A long history shows only the ends of each stretch of consecutive zxids. */
+export function formatHistory(history: readonly Zxid[]): string {
+  const isInner = (each: Zxid, index: number): boolean =>
+    history.length > LONG_HISTORY && history[index - 1] === each - 1n && history[index + 1] === each + 1n;
+  const text = history.map((each, index) => (isInner(each, index) ? '…' : formatZxid(each))).join(' ');
+  return `[${text.replace(/…( …)+/g, '…')}]`;
+}
 
 export function formatMessage(message: LeaderMessage | FollowerMessage): string {
   switch (message.type) {

@@ -4,7 +4,8 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import { SilentAttempt } from '../runner/checks/attempt.js';
 import { buildStep } from '../runner/checks/checks.js';
 import type { Invariant } from './grade-ensemble.js';
-import { runUnderLoad } from './grade-load.js';
+import { runAtLimits, STEP_SIZES } from './grade-limits.js';
+import { BROADCAST_EVENT, runUnderLoad } from './grade-load.js';
 import type { Model, Step } from './grade-model.js';
 import { isSpontaneous } from './grade-progress.js';
 import { RECONNECTS } from './grade-reconnects.js';
@@ -18,7 +19,6 @@ import { connectionOf, isMoreRecent, lastOf, type Scenario, type Server } from '
 const SIDE_BY_SIDE_STEPS = 200;
 const SLOW_LEADER_STEPS = 60;
 const LOAD_RUNS = 30;
-const BROADCAST_EVENT = /PROPOSAL|COMMIT|ACK\(\d+:[1-9]|appends|delivers|on disk|into its snapshot/;
 
 const isLeading = ({ role }: Server): boolean => role?.kind === 'leader';
 
@@ -193,7 +193,7 @@ export function registerSteps(): void {
   buildStep(
     {
       name: 'servers keep up while writes never stop',
-      invariant: 'No step waits for an idle disk or an empty pipeline.',
+      invariant: 'No step waits for an idle disk or an empty pipeline, and a long backlog is as safe as a short one.',
     },
     async (attempt, onProgress) => {
       for (let seed = 1; seed <= LOAD_RUNS; seed++) {
@@ -206,6 +206,7 @@ export function registerSteps(): void {
           throw error;
         });
       }
+      for (const [index, sizes] of STEP_SIZES.entries()) await runAtLimits(attempt, 3 + index, zab, sizes);
     },
   );
 }

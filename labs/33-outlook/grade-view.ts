@@ -25,7 +25,7 @@ export function viewServers(servers: readonly Server[]): RunState {
       })),
       rows: zxids.map((zxid) => ({
         zxid,
-        cells: servers.map((server) => cellAt(server, server.history.indexOf(zxid))),
+        cells: servers.map((server) => cellAt(server, server.history.indexOf(zxid, start))),
       })),
     },
   };

@@ -3,6 +3,8 @@ import * as zab from '#33-outlook/zab.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { budget, explored, simulated, unit } from '../runner/checks/checks.js';
 import { EVEN_RUNS } from '../runner/checks/even-ensembles.js';
+import { SEEDS_PER_CHECK } from '../runner/checks/seeds.js';
+import { LIMIT_SITUATIONS, runAtLimits, SIZES } from './grade-limits.js';
 import { LOAD_SITUATIONS, runUnderLoad } from './grade-load.js';
 import { Model, STAGES, type Stage } from './grade-model.js';
 import { elect, requireProgress, requireStageComplete, settle } from './grade-progress.js';
@@ -215,17 +217,24 @@ simulated(
   (attempt) => runRandomSchedule(attempt, zab, 'broadcast', RECONNECTS),
 );
 
+const SMALL_LOAD_RUNS = 80;
+const LOAD_RUNS = SMALL_LOAD_RUNS + SIZES.length;
+
 simulated(
   {
     gap: '33.3',
     name: 'servers keep up while writes never stop',
     invariant:
-      'No step waits for an idle disk, an empty pipeline or one more write. Under load, the first two never come.',
+      'No step waits for an idle disk, an empty pipeline or one more write, and a long backlog is as safe as a short one.',
     points: 3,
-    seeds: 80,
-    situations: Object.values(LOAD_SITUATIONS),
+    seeds: LOAD_RUNS,
+    situations: Object.values({ ...LOAD_SITUATIONS, ...LIMIT_SITUATIONS }),
   },
-  (attempt) => runUnderLoad(attempt, attempt.seed, zab),
+  (attempt) => {
+    const { seed } = attempt;
+    const sizes = SIZES[(((seed - 1) % SEEDS_PER_CHECK) % LOAD_RUNS) - SMALL_LOAD_RUNS];
+    return sizes ? runAtLimits(attempt, seed, zab, sizes) : runUnderLoad(attempt, seed, zab);
+  },
 );
 
 budget(

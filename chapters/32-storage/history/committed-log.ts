@@ -20,9 +20,9 @@ export interface LoggedTxn {
   readonly bytes: Buffer;
 }
 
-/** The minimum number of transactions to keep, unless they exceed `MAX_BYTES`. */
+/** The minimum number of transactions to keep, unless they exceed `MAX_COMMIT_LOG_BYTES`. */
 export const MIN_COMMIT_LOG_COUNT = 500;
-const MAX_BYTES = 0x400_0000;
+export const MAX_COMMIT_LOG_BYTES = 0x400_0000;
 /** Small transactions are copied into shared chunks. They are evicted in the same order, so the chunks stay full. */
 const CHUNK_BYTES = 0x1_0000;
 const MAX_CHUNKED_BYTES = 0x1000;
@@ -48,7 +48,7 @@ export class CommittedLog {
     this.txns.push(txn);
     this.listener?.(txn);
     this.sizeBytes += bytes.length;
-    while (this.length > this.maxCount || (this.sizeBytes > threshold(MAX_BYTES) && this.length > 1))
+    while (this.length > this.maxCount || (this.sizeBytes > threshold(MAX_COMMIT_LOG_BYTES) && this.length > 1))
       this.evictOldest();
   }
 
