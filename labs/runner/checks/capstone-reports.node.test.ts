@@ -74,7 +74,8 @@ describe('a headline', () => {
     return { ensemble, clients, serve };
   }
 
-  const ZXIDS = [1, 2].flatMap((epoch) => Array.from({ length: 30 }, (_, index) => `${epoch}:${index + 1}`));
+  /** A step's histories are short, so they are printed in full. */
+  const ZXIDS = [1, 2].flatMap((epoch) => Array.from({ length: 24 }, (_, index) => `${epoch}:${index + 1}`));
   const edit = fc.tuple(fc.nat(), fc.nat(1), fc.subarray(ZXIDS, { maxLength: 1 }));
   /** A history, and copies that lag or have a few transactions removed, inserted or replaced. */
   const cases = fc.subarray(ZXIDS).chain((original) => {
