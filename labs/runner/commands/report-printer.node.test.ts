@@ -34,6 +34,14 @@ test("the capstone's last step keeps the ladder, and begins with its page", asyn
   const printer = new ReportPrinter(findLab(await loadLabs(), 'capstone'), {}, new ProgressLine(false));
   for (let step = 1; step < 10; step++)
     printer.onCheck({ ...failed(`t${step}`, 'step', `step-${step}`, ''), state: 'passed', failure: null });
-  printer.onCheck(failed('u6', 'unit', '33.2', 'a stall'));
+  const check = failed('u6', 'unit', '33.2', 'a stall');
+  printer.onCheck(check);
   expect(write.mock.calls.join('')).toMatch(/9 {2}Sustained load.*steps\/10-lead.*u6 fails.*a stall/s);
+
+  // The failure has kept the later checks from running, so these points are not the grade.
+  const layers = Object.fromEntries(LAYERS.map((layer) => [layer, 'not run']));
+  const result = { state: 'failed', points: 7, of: 50, obstacle: null, checks: [check], layers };
+  printer.printFinal(result as unknown as GradeResult);
+  expect(write.mock.calls.join('')).toContain('npm run lab 33 -- --all');
+  expect(write.mock.calls.join('')).not.toContain('7 of 50');
 });

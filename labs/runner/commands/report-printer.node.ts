@@ -82,8 +82,9 @@ export class ReportPrinter {
 
   /** Skips the part that was already printed. */
   private print(format: typeof formatReport, result: GradeResult): void {
-    const { whole = false, fsyncMs } = this.flags;
-    const context = { ...createReportContext(this.lab, result), showsFullRun: whole, fsyncMs };
+    const { all = false, whole = false, fsyncMs } = this.flags;
+    const hidesPoints = this.lab.manifest.steps !== undefined && !all && result.layers.types !== 'failed';
+    const context = { ...createReportContext(this.lab, result), showsFullRun: whole, fsyncMs, hidesPoints };
     const isReplay = format === formatFinalReport && result.state === 'partial run';
     const output = format(
       result,

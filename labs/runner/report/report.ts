@@ -55,6 +55,8 @@ export interface ReportContext {
   readonly bests?: Bests | undefined;
   /** The cost of an fsync in an experiment. */
   readonly fsyncMs?: number | undefined;
+  /** Omits the points of a failed run of the capstone, which stops early, and so may be far from the grade. */
+  readonly hidesPoints?: boolean;
   /** Omits the next steps, because the reader is not working on this lab. */
   readonly isDemonstration?: boolean;
   /** Shows a requested run in full, however long it is. */
@@ -214,9 +216,12 @@ function formatVerdict(result: GradeResult, context: ReportContext, theme: Theme
     case 'partial run':
       return [];
     default:
-      return [`  ${theme.bold(sum)}`];
+      return [context.hidesPoints ? formatGradeCommand(context, theme) : `  ${theme.bold(sum)}`];
   }
 }
+
+export const formatGradeCommand = ({ number }: ReportContext, theme: Theme): string =>
+  theme.dim(`  To run all graded checks, and see your points: npm run lab ${number} -- --all`);
 
 function formatViolations(result: GradeResult, theme: Theme): string[] {
   const { violated, pointsBeforeCap } = result;

@@ -1,9 +1,10 @@
 /** The report for a learner who is on a step of the capstone: the ladder, the shortest run, and only then the invariant. */
 import { describeRegression } from '../grading/place.js';
-import { type CheckResult, type Failure, firstFailure, type GradeResult, isStep } from '../grading/result.js';
+import { type CheckResult, type Failure, firstFailure, type GradeResult } from '../grading/result.js';
 import { type BuildStep, stepNumberOf } from '../manifest.js';
 import { formatLabeled, formatRule } from './labeled.js';
 import {
+  formatGradeCommand,
   formatHeading,
   formatNextSteps,
   formatReport,
@@ -21,7 +22,10 @@ export const isOnStep = (result: GradeResult): boolean =>
 export function formatFinalReport(result: GradeResult, context: ReportContext, theme: Theme): string {
   if (!isOnStep(result)) return formatReport(result, context, theme);
   const check = firstFailure(result) as CheckResult;
-  const lines = [...formatFailure(result, check, context, theme), ...formatGrade(result, context, theme)];
+  const grade = context.hidesPoints
+    ? [formatGradeCommand(context, theme)]
+    : [formatRule('Grade', theme), '', ...formatScore(result, context, theme)];
+  const lines = [...formatFailure(result, check, context, theme), '', ...grade];
   return formatHeading(context, theme) + formatLadder(check, context, theme) + joinLines(lines);
 }
 
@@ -64,11 +68,4 @@ function formatFailure(result: GradeResult, check: CheckResult, context: ReportC
     ...formatLabeled('Next', [`Write ${failure.unwritten.symbol} in ${context.path}.`], theme),
     ...formatLabeled('Grade on save', [`npm run lab ${context.number} watch`], theme),
   ];
-}
-
-/** After a step has failed, the graded checks run either all or not at all, so a number is the grade. */
-function formatGrade(result: GradeResult, context: ReportContext, theme: Theme): string[] {
-  const isGraded = result.checks.some((check) => !isStep(check) && check.state !== 'not run');
-  if (isGraded) return ['', formatRule('Grade', theme), '', ...formatScore(result, context, theme)];
-  return ['', theme.dim(`  The steps have no points. For your grade so far: npm run lab ${context.number} -- --all`)];
 }
