@@ -20,7 +20,7 @@ test('only calls made from a callback are indented', () => {
   const queue = attempt.construct('queue', Queue);
   queue.add('a');
   queue.each(function addOne(name) {
-    attempt.record('it is told of one');
+    attempt.record('a callback runs');
     queue.add(`${name}${name}`);
   });
   queue.add('c');
@@ -28,7 +28,7 @@ test('only calls made from a callback are indented', () => {
     'queue = new Queue()',
     "queue.add('a')",
     'queue.each(addOne)',
-    '  it is told of one',
+    '  a callback runs',
     "  queue.add('aa')",
     "queue.add('c')",
   ]);
@@ -105,7 +105,7 @@ describe('the mark of a failure', () => {
   test('is not left out of a long trace', () => {
     const trace = traceOf((attempt, queue) => {
       for (let i = 0; i < 20; i++) queue.add('b');
-      const count = queue.each(() => attempt.record('it is told of one'));
+      const count = queue.each(() => attempt.record('a callback runs'));
       attempt.equal(count, 7);
     });
     expect(trace.at(-1)).toBe(AT_END);
