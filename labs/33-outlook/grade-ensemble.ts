@@ -59,11 +59,11 @@ export class Ensemble {
     this.servers = scenario.servers.map((setup, index) => createServer(index + 1, setup));
     this.committed = parseHistory(scenario.committed);
     attempt.model = { state: () => viewServers(this.servers), actor: '' };
-    for (const { id, weight, acceptedEpoch, currentEpoch, history } of this.servers) {
+    for (const { id, weight, acceptedEpoch, currentEpoch, history, snapshotCount } of this.servers) {
+      const epochs = `accepted ${acceptedEpoch}, current ${currentEpoch}`;
+      const snapshot = snapshotCount === 0 ? '' : `, snapshot at ${formatZxid(history[snapshotCount - 1] as Zxid)}`;
       const vote = weight === 1 ? '' : `, weight ${weight}`;
-      this.record(
-        () => `server ${id}: accepted ${acceptedEpoch}, current ${currentEpoch}, ${formatHistory(history)}${vote}`,
-      );
+      this.record(() => `server ${id}: ${epochs}, ${formatHistory(history)}${snapshot}${vote}`);
     }
   }
 

@@ -178,7 +178,7 @@ export class ModelLeaderHost implements LeaderHost {
     this.chooseEpoch(epoch);
     ensemble.require('one-leader-per-epoch', ensemble.isQuorum([server.id, ...term.promises.keys()]), () => [
       `discovery ends once a quorum has promised epoch ${epoch} to this leader`,
-      `it has a promise with a current epoch from ${formatIds(term.promises.keys())}`,
+      `too few promises. It has an ACKEPOCH with a current epoch from ${formatIds(term.promises.keys())}`,
     ]);
     const [behind, ahead] = ['behind', 'ahead'].map((kind) =>
       [...term.promises].flatMap(([id, each]) => (each === kind ? [id] : [])),

@@ -14,6 +14,7 @@ import { reach } from '../runner/checks/situations.js';
 import type { Step } from '../runner/checks/step-log.js';
 import { BROADCAST_EVENT, Load } from './grade-load.js';
 import { Model } from './grade-model.js';
+import { elect, settle } from './grade-progress.js';
 import { connectionOf, type Scenario, type Server } from './grade-state.js';
 
 const { commitLogCount, globalOutstandingLimit } = withDefaults({ dataDir: '', clientPort: 0 });
@@ -32,6 +33,8 @@ interface Sizes {
   readonly boundary?: { readonly epoch: number; readonly counter: number };
   /** A student's leader may prefer SNAP, and so never send its own follower a long DIFF. */
   readonly isLedByReference?: boolean;
+  /** Server 2 is elected instead, and must not lead server 3, which is ahead by both numbers. */
+  readonly isLeaderStale?: boolean;
 }
 
 /** Where a narrower integer would overflow. The run's epoch is two higher, and its counters up to 1,002. */
@@ -52,6 +55,7 @@ export const SIZES: readonly Sizes[] = [
   { behind: FULL_LOG, outstanding: 1000, isLedByReference: true },
   ...ZXID_BOUNDARIES.flatMap((boundary) => [400, 2000].map((behind) => ({ behind, outstanding: 2, boundary }))),
   { behind: 0, outstanding: 2, voters: 9, reconnects: 300 },
+  { behind: FULL_LOG + 1, outstanding: FULL_PIPELINE, isLeaderStale: true },
 ];
 export const STEP_SIZES: readonly Sizes[] = [FULL_LOG, FULL_LOG + 1].map((behind) => ({ behind, outstanding: 1024 }));
 
@@ -108,6 +112,11 @@ function run(attempt: Attempt, seed: number, zabOf: (id: number) => Zab, sizes: 
   model.afterStep = () => {
     if (++steps % STEPS_PER_HEARTBEAT === 0) host().emit({ event: 'heartbeat' });
   };
+  if (sizes.isLeaderStale) {
+    elect(model, 2, [3]);
+    settle(model, [2, 3]);
+    return;
+  }
   const all = model.ensemble.servers.map(({ id }) => id);
   const random = new SeededRandom(seed);
   model.apply({ kind: 'lead', server: 1 });
@@ -166,7 +175,19 @@ function rejoinBehindPipeline(model: Model, load: Load, seed: number, sizes: Siz
   if (reconnects === 0) load.diskBatch = Number.POSITIVE_INFINITY;
   if (reconnects === 0) reachIfFull(LIMIT_SITUATIONS.oneFsync, leader.history.length - leader.durableCount);
   runUntil();
-  if (reconnects > 1) load.restrictTo(all);
+  if (reconnects > 1) {
+    // The other followers commit the pipeline up to its last proposal, so such an ACK would do harm there too.
+    const others = model.ensemble.servers.slice((voters + 1) / 2);
+    load.stalledDisks = [follower, ...others];
+    load.restrictTo(all);
+    runUntil();
+    for (const { id, history, durableCount } of others) {
+      const count = history.length - durableCount - reconnects - 1;
+      if (count > 0) model.apply({ kind: 'fsync some', server: id, count });
+    }
+    runUntil();
+    load.stalledDisks = [follower];
+  }
   runUntil();
   if (!follower.isServing) reachIfFull(LIMIT_SITUATIONS.overtaken, leader.deliveredCount - follower.durableCount);
   load.stalledDisks = [];

@@ -185,15 +185,23 @@ function run(
     if (!(error instanceof Mismatch)) return failedRun(error, false);
     const isHarmful = error.subject === HARM || error.subject === 'progress';
     if (mistake === null) return failedRun(error, isHarmful);
-    const cause = `${mistake.invariant}, at the mistake. Expected: ${mistake.expected}. Got: ${mistake.got}`;
-    return failedRun(withCause(cause, error, violated ?? error.violated), isHarmful);
+    const cause = `Expected: ${mistake.expected}. Got: ${mistake.got}`;
+    return failedRun(blame(mistake, cause, error, violated ?? error.violated), isHarmful);
   }
   if (mistake === null) return null;
-  return failedRun(withCause(`${mistake.invariant}, at the mistake. ${NO_HARM_YET}`, mistake, violated), false);
+  return failedRun(blame(mistake, NO_HARM_YET, mistake, violated), false);
 }
 
-const withCause = (cause: string, { expected, got }: Mismatch | Mistake, violated?: SafetyInvariant): Mismatch =>
-  Object.assign(new Mismatch(cause, undefined, expected, got), { violated });
+/** The details go only into the subject, so that the message stays short enough for a teacher's table. */
+function blame(
+  { invariant }: Mistake,
+  details: string,
+  harm: Mismatch | Mistake,
+  violated?: SafetyInvariant,
+): Mismatch {
+  const subject = `${invariant}, at the mistake. ${details}`;
+  return Object.assign(new Mismatch(invariant, undefined, harm.expected, harm.got), { subject, violated });
+}
 
 /** Folds the steps before the first write, if they are one election and complete handshakes: no fault, mistake or print. */
 function foldHandshake({ log }: Attempt, { ensemble }: Model, leader: Server): void {

@@ -44,7 +44,10 @@ function explainHandshake(term: Term, follower: Server): string | undefined {
   if (!sent.has('FOLLOWERINFO')) return `${name} has not sent FOLLOWERINFO`;
   if (!sent.has('LEADERINFO')) return owes('LEADERINFO', 'FOLLOWERINFO');
   if (!sent.has('ACKEPOCH')) return `${name} has not answered LEADERINFO`;
-  if (!hasCompletedDiscovery(term)) return undefined;
+  if (!hasCompletedDiscovery(term)) {
+    const isFalseNull = connection.acceptedEpoch !== term.epoch && !term.promises.has(follower.id);
+    return isFalseNull ? `${name} has sent a null current epoch, although the epoch was new to it` : undefined;
+  }
   if (!['DIFF', 'TRUNC', 'SNAP'].some((type) => sent.has(type))) return owes('DIFF, TRUNC or SNAP', 'ACKEPOCH');
   if (!sent.has('NEWLEADER')) return owes('NEWLEADER', 'ACKEPOCH');
   // The other explanations take a position in the follower's history for the leader's transaction.

@@ -181,12 +181,12 @@ describe("a step's report", async () => {
     [3, 'txn.zxid <= deliveredZxid', 'false', 'NEWLEADER to server 2 before COMMIT(1:2)'],
     [3, 'zxid > commonZxid', 'false', 'NEWLEADER to server 2 before PROPOSAL(1:2)'],
     [4, ' && zxid <= deliveredZxid)', ')', 'server 3 has kept 3:1, so it owes no ACK'],
-    [5, 'message.epoch === storage.acceptedEpoch', 'true', 'a quorum has sent ACKEPOCH, but'],
+    [5, 'message.epoch === storage.acceptedEpoch', 'true', 'has sent a null current epoch'],
     [1, "'LEADERINFO', epoch", "'LEADERINFO', epoch: epoch + 1n", 'with setCurrentEpoch(2)'],
     [1, 'storage.append(message.txn);', '', 'a PROPOSAL appended on this connection'],
   ])('in step %i, with "%s" replaced by "%s", says: %s', async (step, from, to, text) => {
     const { failure } = await report(step, step, from, to);
-    expect(failure.message).toContain(text);
+    expect(`${failure.subject} ${failure.message}`).toContain(text);
     if (HEADLINE.test(failure.got)) expect(isTrue(failure), failure.message).toBe(true);
   });
 
