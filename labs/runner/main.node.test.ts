@@ -189,7 +189,7 @@ test('--check shows the full trace of one check, and --seed replays a run', asyn
 
 test('hints for the failing gap are revealed one at a time', async () => {
   writeFileSync(workspace.learnerFile(lab), answer.replace('+ 1) * this.intervalMs', ') * this.intervalMs'));
-  expect((await run(['11'])).out).toContain('hint 1 of 3 for this gap');
+  expect((await run(['11'])).out).toContain('hint 1 of 3 for gap 11.1');
   expect((await run(['11', 'hint'])).out).toMatch(/Gap 11\.1 [\s\S]*1\. /);
   const second = await run(['11', 'hint']);
   expect(second.out).toContain('  2. ');

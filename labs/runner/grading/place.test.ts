@@ -35,6 +35,7 @@ test.each([
   ['a regression keeps the step and its hints', ['++-..', '-....'], 3, 'step-3'],
   ['grading everything does not skip ahead', ['+-.--'], 2, 'step-2'],
   ['nor does a single check', ['+-...', '..-..', '....-'], 2, 'step-2'],
+  ['a single check has its own hints if the step is unknown', ['....-'], 1, '33.2'],
   ['the last step has the hints of its gaps', ['+++-.', '++++-'], 4, '33.2'],
   ['and keeps them in a regression', ['++++-', '+-...'], 4, '33.2'],
   ['the starter begins again', ['++++-', '?....'], 1, 'step-1'],

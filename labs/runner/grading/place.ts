@@ -24,8 +24,12 @@ export function stepReached({ checks }: Checks): number | null {
 /** A mistake that breaks an earlier step does not send the learner back. Only the starter does. */
 export function placeAfter(result: Checks, previous: Place): Place {
   const failed = firstFailure(result);
-  const step = failed?.state === 'unwritten' ? 1 : Math.max(previous.step, stepReached(result) ?? 1);
-  if (result.checks.some(({ gap }) => gap === stepId(step))) return { step, gap: stepId(step) };
+  const reached = stepReached(result);
+  const step = failed?.state === 'unwritten' ? 1 : Math.max(previous.step, reached ?? 1);
+  const gap = stepId(step);
+  // A single check does not show which step a file is on.
+  const isOnStep = reached === null ? previous.gap === gap : result.checks.some((check) => check.gap === gap);
+  if (isOnStep) return { step, gap };
   const suspect = suspectedGap(result)?.gap ?? null;
   // The last step has no hints of its own, so a regression leaves it those of the gap that was open.
   return { step, gap: failed !== null && isStep(failed) ? (previous.gap ?? suspect) : (suspect ?? previous.gap) };

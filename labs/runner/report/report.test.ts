@@ -119,7 +119,7 @@ Lab 11  Session buckets
 
   Reproduce     npm run lab 11 -- --check u2
   Debug it      npm run lab 11 debug
-  Next hint     npm run lab 11 hint   (hint 2 of 3 for this gap)
+  Next hint     npm run lab 11 hint   (hint 2 of 3 for gap 11.2)
 `);
 });
 

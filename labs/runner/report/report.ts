@@ -20,7 +20,7 @@ import {
   type Trace,
 } from '../grading/result.js';
 import type { UnwrittenGap } from '../grading/unwritten.js';
-import { type BuildStep, stepNumberOf, topicName } from '../manifest.js';
+import { type BuildStep, topicName } from '../manifest.js';
 import { formatLabeled, formatRule, labeledWidth } from './labeled.js';
 import { failureRows, formatLayerScore, LAYER_LABELS, minimalCase, type Row, resultRows } from './outline.js';
 import { type Theme, truncate, wrap } from './theme.js';
@@ -433,7 +433,7 @@ function formatLocation({ place }: Failure, { source, path }: ReportContext, the
 }
 
 function formatHints({ number, place, hints: { shown, total } }: ReportContext, theme: Theme): string[] {
-  const topic = place.gap === null || stepNumberOf(place.gap) === null ? 'this gap' : topicName(place.gap);
+  const topic = topicName(place.gap ?? '');
   if (total === 0) return [];
   const next =
     shown < total
