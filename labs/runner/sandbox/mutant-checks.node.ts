@@ -25,7 +25,7 @@ Object.assign(globalThis, { __stryker__: stryker });
 /** A mutant that is hit this many times more often than in the unmutated run is considered an infinite loop. */
 const HIT_LIMIT_FACTOR = 100;
 
-/** A mutant that only a step of the capstone notices would still get full marks. */
+/** A mutant that only a step of the capstone notices could still get full marks. */
 const gradedChecks = (): Check[] => selectedChecks().filter(({ text }) => text.layer !== 'step');
 
 /**
