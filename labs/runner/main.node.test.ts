@@ -403,15 +403,15 @@ test("class writes CSV and JSON, and leaves the teacher's files untouched", asyn
   expect(out).toMatch(/Most frequent failures:\n +2 times {2}u9 /);
   const csv = readFileSync(workspace.path('out/grades.csv'), 'utf8').split('\r\n');
   expect(csv[0]).toMatch(
-    /^student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,.*,s1,.*,c1,.*b1,referenceSimilarity,closestStudent,closestSimilarity,violated,studentName,studentId,late,file,passedOver,step$/,
+    /^student,lab,points,of,state,why,failed,message,seconds,seeds,grader,u1,.*,s1,.*,c1,.*b1,referenceSimilarity,closestStudent,closestSimilarity,violated,studentName,studentId,late,file,passedOver$/,
   );
   expect(csv[1]).toMatch(
     new RegExp(
       String.raw`^alice,${lab.folder},${lab.manifest.points},${lab.manifest.points},passed,,,,[\d.]+,1,zoowalk [\d.]+,1,1,`,
     ),
   );
-  expect(csv[1]).toMatch(/,100,grace,\d+,+alice\/expiry-queue.ts,,$/);
-  expect(csv[2]).toMatch(/^bob,.*,0,{4,}bob\/expiry-queue.ts,,$/);
+  expect(csv[1]).toMatch(/,100,grace,\d+,+alice\/expiry-queue.ts,$/);
+  expect(csv[2]).toMatch(/^bob,.*,0,{4,}bob\/expiry-queue.ts,$/);
   expect(out).toContain('alice, lab 11: 100% like the reference');
   expect(csv).toHaveLength(1 + 8 + 1);
   expect(existsSync(workspace.learnerFile(lab))).toBe(false);

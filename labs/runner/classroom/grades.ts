@@ -53,6 +53,7 @@ const SIMILARITY_COLUMNS = ['referenceSimilarity', 'closestStudent', 'closestSim
 /** One file for all labs, with a column per check. A check that did not run has an empty cell, not 0. */
 export function formatCsv(rows: readonly GradeRow[]): string {
   const ids = [...new Set(rows.flatMap(({ checks }) => checks.map(({ id }) => id)))];
+  const stepColumns = rows.some(({ step }) => step !== null) ? (['step'] as const) : [];
   const lines = rows.map((row) => {
     const byCheck = new Map(row.checks.map((check) => [check.id, pointsOf(check)]));
     return formatCsvLine([
@@ -61,10 +62,10 @@ export function formatCsv(rows: readonly GradeRow[]): string {
       ...SIMILARITY_COLUMNS.map((column) => row[column] ?? ''),
       row.violated.join(' '),
       ...originCells(row),
-      row.step ?? '',
+      ...stepColumns.map((column) => row[column] ?? ''),
     ]);
   });
-  const header = [...COLUMNS, ...ids, ...SIMILARITY_COLUMNS, 'violated', ...ORIGIN_COLUMNS, 'step'];
+  const header = [...COLUMNS, ...ids, ...SIMILARITY_COLUMNS, 'violated', ...ORIGIN_COLUMNS, ...stepColumns];
   return formatCsvLine(header) + lines.join('');
 }
 
