@@ -27,6 +27,7 @@ const isOutput = ({ name }: Entry): boolean => /^grades(?:-excel)?\.(?:csv|json|
 /**
  * @param root the directory or archive of the class
  * @param excludedPaths the teacher's own entries, relative to the root
+ * @param isTeachersProject whether the root is the project that is grading. Any other project is one student's clone
  * @returns the uploads of each student
  * @throws {Error} (as a rejection) if the root cannot be read
  */
@@ -34,8 +35,10 @@ export async function findStudents(
   labs: readonly Lab[],
   root: Entry,
   excludedPaths: readonly string[],
+  isTeachersProject: boolean,
 ): Promise<Upload[][]> {
-  if (root.kind === 'directory' && isProjectRoot(root.list())) return [[{ entry: root, label: root.name, lms: null }]];
+  const isClone = !isTeachersProject && root.kind === 'directory' && isProjectRoot(root.list());
+  if (isClone) return [[{ entry: root, label: root.name, lms: null }]];
   const listed = (await listRoot(root)).filter((entry) => !isOutput(entry) && !excludedPaths.includes(entry.path));
   const entries: Entry[] = [];
   for (const entry of listed) for (const each of await expand(entry, listed.length === 1)) entries.push(each);

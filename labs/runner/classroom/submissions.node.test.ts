@@ -208,6 +208,13 @@ describe('a clone of this checkout', () => {
     });
   });
 
+  test("is a class if it is the teacher's own, so that students' folders in it keep their rows", async () => {
+    const others = readdirSync(projectRoot).filter((name) => name !== 'deploy' && name !== 'scripts');
+    const excluded = others.map((name) => join(projectRoot, name));
+    const rows = await findSubmissions(labs, projectRoot, LAB, excluded);
+    expect(rows.map(({ student }) => student)).toEqual(['deploy', 'scripts']);
+  });
+
   test("has the student's own files, also in odd places and as copies of the project's", async () => {
     const own = {
       'labs/33-outlook/zab.ts': readText(projectWorkspace.referenceFile(CAPSTONE)),

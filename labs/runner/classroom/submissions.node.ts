@@ -5,7 +5,7 @@
 import { statSync } from 'node:fs';
 import { basename, relative } from 'node:path';
 import { unwrittenGaps } from '../grading/unwritten.js';
-import { type Lab, LabError } from '../project.node.js';
+import { type Lab, LabError, projectRoot } from '../project.node.js';
 import type { Candidate, PassedOver } from './best-candidate.js';
 import { cleanName, diskEntry, LimitError } from './entries.node.js';
 import type { LmsStudent } from './names.js';
@@ -56,7 +56,8 @@ export async function findSubmissions(
   try {
     statSync(path);
     const excluded = excludedPaths.map((each) => cleanName(relative(path, each)));
-    students = await findStudents(labs, diskEntry(Buffer.from(path), cleanName(basename(path))), excluded);
+    const root = diskEntry(Buffer.from(path), cleanName(basename(path)));
+    students = await findStudents(labs, root, excluded, relative(path, projectRoot) === '');
   } catch (error) {
     const advice = error instanceof LimitError ? '. Unpack it, and pass the directory.' : '';
     throw new LabError(`Cannot read ${path}: ${(error as Error).message}${advice}`);
