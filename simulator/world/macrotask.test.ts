@@ -1,10 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { createMessageChannelScheduler, queueMacrotask } from '#simulator/world/macrotask.js';
+import { createMessageChannelScheduler, createObserverScheduler, queueMacrotask } from '#simulator/world/macrotask.js';
 
 const channel = new MessageChannel();
 
 describe.each([
   ["this platform's scheduler", queueMacrotask],
+  ['the PerformanceObserver scheduler', createObserverScheduler()],
   ['the MessageChannel scheduler', createMessageChannelScheduler(channel)],
 ] as const)('%s', (_name, schedule) => {
   test('runs callbacks in order, each after all pending microtasks', async () => {
