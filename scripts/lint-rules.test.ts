@@ -218,3 +218,11 @@ test('Biome forbids incomplete switches, and nondeterministic and Node.js APIs o
       );
   });
 });
+
+test("Biome forbids Node.js's globals in a lab's checks, which also run in a browser", {
+  timeout: HANG_TIMEOUT_MS,
+}, async () => {
+  write('labs/20-x/grade.test.ts', 'export const bytes = Buffer.alloc(1);\n');
+  const { stderr } = await run('biome', 'lint', '--colors=off', 'labs/20-x');
+  expect(stderr).toContain('A browser has no global one');
+});

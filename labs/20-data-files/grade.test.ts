@@ -1,4 +1,5 @@
 /** The checks of lab 20, in the order of the chapter. Each unit check depends only on the gaps up to its own. */
+import { Buffer } from 'node:buffer';
 import type { Disk } from '#00-introduction/world.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
