@@ -74,10 +74,13 @@ export class LabRuntime {
   }
 
   private createHost(emit: CheckHost['emit'], selection: CheckSelection): CheckHost {
+    const { loader } = this;
     const { lab } = this.submission;
     return {
       selection,
-      learnerFile: learnerPathOf(lab),
+      get learnerFile() {
+        return loader.urls.get(learnerPathOf(lab)) ?? learnerPathOf(lab);
+      },
       emit,
       loadBothModules: async <Module>() => ({
         learnerModule: this.loadLearnerFile() as Module,
