@@ -55,7 +55,12 @@ export default function Picture({
   const labelOf = labelsOf(scene);
   const isNumbered = routes.arrows.some(({ turn }) => turn > 0) && step.arrows.filter(({ label }) => label).length > 1;
   return (
-    <div className={styles.picture} style={{ '--aspect': WIDTH / placement.height } as CSSProperties} data-picture>
+    <div
+      ref={measureWidth}
+      className={styles.picture}
+      style={{ '--aspect': WIDTH / placement.height } as CSSProperties}
+      data-picture
+    >
       <div className={styles.canvas}>
         {/* biome-ignore lint/a11y/noSvgWithoutTitle: the cards describe the picture, and each link that is a button has a name */}
         <svg viewBox={`0 0 ${WIDTH} ${placement.height}`} aria-hidden={onLinkClick === undefined}>
@@ -118,6 +123,15 @@ export default function Picture({
   );
 }
 
+/** WebKit applies the page's zoom twice to a font size in container units, so those serve only until this has run. */
+function measureWidth(picture: HTMLDivElement): () => void {
+  const observer = new ResizeObserver(([entry]) =>
+    picture.style.setProperty('--measured-width', `${entry?.contentRect.width}px`),
+  );
+  observer.observe(picture);
+  return () => observer.disconnect();
+}
+
 /** Routing takes too long to repeat at every frame of the screen. */
 function routesOf(placement: Placement, step: PictureStep): { of: Route; arrows: PlacedArrow[] } {
   const paths = new Map<string, Path>();
@@ -132,10 +146,10 @@ function routesOf(placement: Placement, step: PictureStep): { of: Route; arrows:
 
 type Route = (ends: Pick<Link, 'from' | 'to'>, shift?: number) => Path;
 
-/** An em is 12 units. The rounding keeps the server's markup equal to the browser's. */
+/** The rounding keeps the server's markup equal to the browser's. */
 function positionOf({ x, y, width, height }: Box): CSSProperties {
-  const em = (units: number): string => `${(units / 12).toFixed(2)}em`;
-  return { left: em(x - width / 2), top: em(y - height / 2), width: em(width), height: em(height) };
+  const css = (units: number): string => `calc(${units.toFixed(1)} * var(--unit))`;
+  return { left: css(x - width / 2), top: css(y - height / 2), width: css(width), height: css(height) };
 }
 
 const format = ({ x, y }: Point): string => `${x.toFixed(1)} ${y.toFixed(1)}`;
