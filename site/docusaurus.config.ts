@@ -34,6 +34,7 @@ import storyPages from './plugins/story-pages';
 import webpack from './plugins/webpack';
 import { editUrl, repositoryUrl } from './repository';
 import { hideAnswersScript } from './src/hide-answers';
+import { oldBrowserScript } from './src/old-browser';
 
 const config: Config = {
   title: 'Zoowalk',
@@ -65,7 +66,11 @@ const config: Config = {
       return { ...result, frontMatter: frontMatterOf(parameters.filePath, result.content, result.frontMatter) };
     },
   },
-  headTags: [{ tagName: 'script', attributes: {}, innerHTML: hideAnswersScript }],
+  headTags: [hideAnswersScript, oldBrowserScript].map((innerHTML) => ({
+    tagName: 'script',
+    attributes: {},
+    innerHTML,
+  })),
   clientModules: [
     './src/highlight-anchor.ts',
     './src/empty-root.ts',

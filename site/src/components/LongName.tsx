@@ -5,12 +5,15 @@ interface Props {
   readonly className?: string;
 }
 
-/** Break after punctuation that follows a word, at camelCase boundaries and around flags, but not before ".ts". */
-const BREAK_POINTS = /(?<=\w[.#/:;,|=_])(?!ts$)|(?<=[a-z])(?=[A-Z])|(?<=\s)(?=--\w)|(?<=\s--[\w-]+)(?=\s|$)/;
+/**
+ * Break after punctuation that follows a word, at camelCase boundaries and around flags, but not before ".ts".
+ * A lookbehind would stop the main script, and with it every page, in Safari before 16.4.
+ */
+const PIECES = /--\w[\w-]*(?=\s|$)|.*?(?:\w[.#/:;,|=_](?!ts$)|[a-z](?=[A-Z])|\s(?=--\w)|.$)/gs;
 
 /** Renders a long identifier or command that wraps only at word boundaries. */
 export default function LongName({ name, className }: Props): ReactNode {
-  const pieces = name.split(BREAK_POINTS);
+  const pieces = name.match(PIECES) ?? [];
   return (
     <code className={className}>
       {pieces.map((piece, index) => (

@@ -14,7 +14,7 @@ export default function DocSidebarItemLink(props: Props): ReactNode {
     if (isActive) scrollMenuTo(document.querySelector(`[data-entry="${id}"]`) as Element);
   }, [isActive, id]);
   // All pages of the evening are one step.
-  const path = props.item.href.replace(/(?<=\/one-evening)\/.*|\/$/, '');
+  const path = props.item.href.replace(/(\/one-evening)\/.*|\/$/, '$1');
   const step = steps.find(({ href }) => path.endsWith(href));
   return (
     <Link {...props} activePath={activePath} data-entry={id} data-done={step && isDone(step.id) ? '' : undefined} />

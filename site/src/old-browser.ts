@@ -1,0 +1,8 @@
+/**
+ * Tells a reader whose browser is older than the `browserslist` of package.json. `AbortSignal.any` is the newest feature
+ * that the site needs, and those are the versions that added it. The script stands alone, because the others may not parse.
+ */
+export const oldBrowserScript = `if (!(window.AbortSignal && AbortSignal.any)) addEventListener('DOMContentLoaded', function () {
+  document.body.insertAdjacentHTML('afterbegin', '<div class="alert alert--warning" role="alert">This browser is too old ' +
+    'for the simulations and labs. They need Safari or iOS 17.4, Chrome or Edge 116, or Firefox 124.</div>');
+});`;
