@@ -2,14 +2,15 @@
 import { useStorageSlot } from '@docusaurus/theme-common';
 import { createContext, type ReactNode, useContext, useEffect } from 'react';
 import { HIDE_ANSWERS_KEY } from '../hide-answers';
+import { useStoredText } from '../use-stored-text';
 import styles from './snippet.module.css';
 
 /** True where the reader is doing a lab, whatever the switch says. */
 export const AlwaysHideAnswers = createContext(false);
 
 export function useAnswersHidden(): readonly [isHidden: boolean, setHidden: (isHidden: boolean) => void] {
-  const [value, slot] = useStorageSlot(HIDE_ANSWERS_KEY);
-  return [useContext(AlwaysHideAnswers) || value !== null, (isHidden) => (isHidden ? slot.set('true') : slot.del())];
+  const [value, store] = useStoredText(HIDE_ANSWERS_KEY);
+  return [useContext(AlwaysHideAnswers) || value !== null, (isHidden) => store(isHidden ? 'true' : null)];
 }
 
 /** Turns the switch on, so that every way from a lab to a chapter finds the answers hidden. */

@@ -11,14 +11,21 @@ import Gaps from './Gaps';
 import styles from './lab.module.css';
 import OwnSimulation from './OwnSimulation';
 import Results from './Results';
-import { useSavedWork, type Work } from './saved-work';
+import { type SavedWork, useSavedWork, type Work } from './saved-work';
 import { useTypeClient } from './types/type-client';
 import { isInProgress, useGrading } from './use-grading';
 import WatchedRun, { type WatchRequest } from './WatchedRun';
 
+const KEYS = 'Ctrl+Enter runs the checks, Ctrl+I shows a type, and F8 goes to an error.';
+const NOTES: Readonly<Record<SavedWork['storage'], string>> = {
+  persistent: `${KEYS} Your work is saved in this browser.`,
+  evictable: `${KEYS} Your work is saved in this browser, which may erase it, as Safari does after seven days without a visit. Download the file to keep it.`,
+  refused: 'This browser cannot save your work. Download the file before you leave.',
+};
+
 /** The editor, the results of the checks, the hints, and a simulation that runs the reader's file. */
 export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode {
-  const { work, isSaved, isMigrating, update, record } = useSavedWork(lab);
+  const { work, storage, isMigrating, update, record } = useSavedWork(lab);
   const types = useTypeClient(lab);
   const { grading, start, stop } = useGrading(lab, types);
   const [problem, setProblem] = useState<string | null>(null);
@@ -62,11 +69,8 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
             <button type="button" className={buttons.play} onClick={isRunning ? stop : () => void start(source)}>
               {isRunning ? 'Stop' : 'Run the checks'}
             </button>
-            <span className={clsx(styles.note, (problem || !isSaved) && styles.bad)} role="status">
-              {problem ??
-                (isSaved
-                  ? 'Ctrl+Enter runs the checks, Ctrl+I shows a type, and F8 goes to an error. Your work is saved in this browser.'
-                  : 'This browser cannot save your work. Download the file before you leave.')}
+            <span className={clsx(styles.note, (problem || storage === 'refused') && styles.bad)} role="status">
+              {problem ?? NOTES[storage]}
             </span>
           </div>
         </section>

@@ -21,8 +21,8 @@ export interface Work {
 
 export interface SavedWork {
   readonly work: Work;
-  /** False if the browser has refused to store it. */
-  readonly isSaved: boolean;
+  /** `evictable`: the work is stored, but the browser may erase it. */
+  readonly storage: 'persistent' | 'evictable' | 'refused';
   /** True until work that an earlier version of the site saved has been migrated, or that has failed. */
   readonly isMigrating: boolean;
   update(change: Partial<Work>): void;
@@ -34,6 +34,7 @@ export function useSavedWork(lab: LabData): SavedWork {
   const key = `zoowalk.lab.${lab.folder}`;
   const [work, setWork] = useState(() => read(key, lab));
   const [isSaved, setSaved] = useState(true);
+  const [isPersistent, setPersistent] = useState(false);
   const [isMigrating, setMigrating] = useState(work.namesVersion !== lab.namesVersion);
   const latest = useRef(work);
   useEffect(() => {
@@ -59,6 +60,11 @@ export function useSavedWork(lab: LabData): SavedWork {
     [update],
   );
   const { source } = work;
+  const hasBegun = source !== null;
+  useEffect(() => {
+    // Firefox asks the reader, so this waits until there is something to keep. A page without HTTPS has no `storage`.
+    if (hasBegun) navigator.storage?.persist().then(setPersistent, () => {});
+  }, [hasBegun]);
   useEffect(() => {
     if (!isMigrating || source === null) return setMigrating(false);
     // If another tab changes the source meanwhile, this starts over.
@@ -74,7 +80,13 @@ export function useSavedWork(lab: LabData): SavedWork {
       isCanceled = true;
     };
   }, [isMigrating, source, lab, update]);
-  return { work, isSaved, isMigrating, update, record };
+  return {
+    work,
+    storage: isSaved ? (isPersistent ? 'persistent' : 'evictable') : 'refused',
+    isMigrating,
+    update,
+    record,
+  };
 }
 
 function read(key: string, lab: LabData): Work {

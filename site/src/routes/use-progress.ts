@@ -1,6 +1,6 @@
 /** The route that the reader has chosen and the steps that they have finished, kept in the browser's local storage. */
-import { useStorageSlot } from '@docusaurus/theme-common';
 import { usePluginData } from '@docusaurus/useGlobalData';
+import { useStoredText } from '../use-stored-text';
 import { ROUTES_PLUGIN, type Route, type RoutesData, type Step, stepIdsOf, tourStep } from './steps';
 
 const ROUTE_KEY = 'zoowalk.route';
@@ -27,9 +27,9 @@ const splitIds = (ids: string | null): string[] => (ids ? ids.split(',') : []);
 
 export function useProgress(): Progress {
   const { steps, routes } = usePluginData(ROUTES_PLUGIN) as RoutesData;
-  const [routeId, routeSlot] = useStorageSlot(ROUTE_KEY);
-  const [doneIds, doneSlot] = useStorageSlot(DONE_KEY);
-  const [releasedIds] = useStorageSlot(RELEASED_DONE_KEY);
+  const [routeId, storeRouteId] = useStoredText(ROUTE_KEY);
+  const [doneIds, storeDoneIds] = useStoredText(DONE_KEY);
+  const [releasedIds] = useStoredText(RELEASED_DONE_KEY);
   const withTour = (id: string): string[] =>
     steps.some((each) => each.id === tourStep(id)) ? [id, tourStep(id)] : [id];
   const done = doneIds === null ? splitIds(releasedIds).flatMap(withTour) : splitIds(doneIds);
@@ -45,10 +45,10 @@ export function useProgress(): Progress {
     routes,
     chosen,
     next: nextId === undefined ? null : step(nextId),
-    choose: (route) => (route === null ? routeSlot.del() : routeSlot.set(route.id)),
+    choose: (route) => storeRouteId(route?.id ?? null),
     step,
     stepsOf: (route) => stepIdsOf(route).map(step),
     isDone: (id) => done.includes(id),
-    setDone: (id, isDone) => doneSlot.set([...done.filter((other) => other !== id), ...(isDone ? [id] : [])].join(',')),
+    setDone: (id, isDone) => storeDoneIds([...done.filter((other) => other !== id), ...(isDone ? [id] : [])].join(',')),
   };
 }
