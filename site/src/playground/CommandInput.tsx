@@ -45,7 +45,9 @@ export default function CommandInput({ shell, hint, history, act, complete }: Pr
     setEditing({ line: '' });
   };
   const onKeyDown = (event: KeyboardEvent<HTMLInputElement>): void => {
-    const { key, ctrlKey, shiftKey, currentTarget } = event;
+    const { key, ctrlKey, shiftKey, currentTarget, nativeEvent } = event;
+    // An input method uses the same keys to choose among its candidates.
+    if (nativeEvent.isComposing) return;
     if (key === 'ArrowUp' || key === 'ArrowDown') recall(key === 'ArrowUp' ? 1 : -1);
     // On an empty line, Tab moves the focus, so that the keyboard is not trapped.
     else if (key === 'Tab' && !shiftKey && line !== '') void completeLine();
@@ -66,9 +68,11 @@ export default function CommandInput({ shell, hint, history, act, complete }: Pr
   };
   return (
     <form className={styles.input} onSubmit={onSubmit}>
-      <output>{candidates.join('  ')}</output>
+      <output translate="no">{candidates.join('  ')}</output>
       <label>
-        <span className={styles.prompt}>{shell.isBusy ? '' : shell.prompt}</span>
+        <span className={styles.prompt} translate="no">
+          {shell.isBusy ? '' : shell.prompt}
+        </span>
         <input
           aria-label={`Command for ${shell.name}`}
           placeholder={hint}

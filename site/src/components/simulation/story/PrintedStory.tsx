@@ -16,18 +16,16 @@ export default function PrintedStory({ title, steps }: PrintedStoryProps): React
   return (
     <div className={styles.story} data-printed-story>
       {isPrinting && (
-        <>
-          <h4>{title}</h4>
-          <ol>
-            {steps.map((step, index) => (
-              // biome-ignore lint/suspicious/noArrayIndexKey: a step has no identity but its position
-              <li key={index}>
-                <Picture steps={steps} index={index} isStill />
-                <Caption steps={[{ ...step, what: `${index + 1}. ${step.what}` }]} index={0} />
-              </li>
-            ))}
-          </ol>
-        </>
+        <ol>
+          {steps.map((step, index) => (
+            // biome-ignore lint/suspicious/noArrayIndexKey: a step has no identity but its position
+            <li key={index}>
+              {index === 0 && <h4>{title}</h4>}
+              <Picture steps={steps} index={index} isStill />
+              <Caption steps={[{ ...step, what: `${index + 1}. ${step.what}` }]} index={0} />
+            </li>
+          ))}
+        </ol>
       )}
     </div>
   );
