@@ -32,7 +32,7 @@ export default function Snippet(props: Props): ReactNode {
         {hasGaps && !areAnswersHidden && <span className={styles.lab}>Answer to lab {labs}</span>}
         {hasGaps && areAnswersHidden && (
           <button type="button" className={styles.answer} onClick={() => setRevealed(!isRevealed)}>
-            {isRevealed ? 'Hide' : 'Show'} the answer to lab {labs}
+            {`${isRevealed ? 'Hide' : 'Show'} the answer to lab ${labs}`}
           </button>
         )}
       </figcaption>

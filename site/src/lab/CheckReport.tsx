@@ -41,15 +41,13 @@ export default function CheckReport({ check, grading, onShowLine, onRun, onWatch
   }
   if (trace === undefined) return null;
   const suspect = suspectedGap(grading);
+  const topic = suspect === null ? '' : `, ${suspect.isGuess ? 'possibly ' : ''}${topicName(suspect.gap)}`;
   const minimal = minimalCase(grading, check);
   const seed = publicSeedOf(check);
   const seeds = seed === null ? null : [seed];
   return (
     <div className={styles.report} data-report>
-      <h3>
-        {id}
-        {suspect && `, ${suspect.isGuess ? 'possibly ' : ''}${topicName(suspect.gap)}`}: {name}
-      </h3>
+      <h3>{`${id}${topic}: ${name}`}</h3>
       {layer !== 'step' && <p>{invariant}</p>}
       {trace.isPlayable && (
         <p className={styles.actions}>

@@ -45,7 +45,9 @@ export default function OwnSimulation({ lab, source }: Props): ReactNode {
       <p>
         Your file replaces the reference solution in every simulated server and client. These scenarios check nothing,
         so wrong code can look fine in them. To see a bug, use <b>Watch this run</b> on a check that fails.{' '}
-        {unwritten.length > 0 && `A run fails if it reaches a gap that is not written yet: ${unwritten.join(', ')}.`}
+        <span>
+          {unwritten.length > 0 && `A run fails if it reaches a gap that is not written yet: ${unwritten.join(', ')}.`}
+        </span>
       </p>
       <p className={styles.actions}>
         {lab.simulations.map((simulation) => (

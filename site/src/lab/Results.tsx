@@ -114,7 +114,14 @@ export default function Results({
       )}
       {!reported && strayErrors.length > 0 && <pre className={styles.report}>{strayErrors.slice(0, 5).join('\n')}</pre>}
       {reported && (
-        <CheckReport check={reported} grading={grading} onShowLine={onShowLine} onRun={onRun} onWatch={watch} />
+        <CheckReport
+          key={reported.id}
+          check={reported}
+          grading={grading}
+          onShowLine={onShowLine}
+          onRun={onRun}
+          onWatch={watch}
+        />
       )}
       <TypesLayer types={types} />
       {!grading.isPartial &&
@@ -169,8 +176,8 @@ function Violations({ lab, grading }: Pick<Props, 'lab' | 'grading'>): ReactNode
   const { points } = lab.manifest;
   return (
     <p data-violations>
-      <b className={styles.bad}>Unsafe.</b> {violations.join(' ')} An unsafe answer earns at most {capOf(points)} of{' '}
-      {points} points.
+      <b className={styles.bad}>Unsafe.</b> <span>{violations.join(' ')}</span> An unsafe answer earns at most{' '}
+      {capOf(points)} of {points} points.
     </p>
   );
 }

@@ -61,7 +61,7 @@ export default function WatchedRun({ lab, types, request, source, onShowLine }: 
         </RunPlayer>
       ) : (
         <p className={buttons.loading} role="status">
-          {isRecording ? 'Recording the run …' : problem}
+          <span>{isRecording ? 'Recording the run …' : problem}</span>
           {again}
         </p>
       )}

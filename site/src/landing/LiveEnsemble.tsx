@@ -35,7 +35,7 @@ export default function LiveEnsemble(): ReactNode {
         <KillButton ensemble={ensemble} />
         {stopped !== null && (
           <button type="button" className={styles.restart} onClick={() => ensemble.restart(stopped)}>
-            Restart <small>zoo{stopped}</small>
+            Restart <small>{`zoo${stopped}`}</small>
           </button>
         )}
         <button type="button" className={styles.play} onClick={ensemble.togglePlay}>

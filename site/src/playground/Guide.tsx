@@ -30,20 +30,20 @@ export default function Guide({ exercise, isPaused, view, onAct }: Props): React
   return (
     <div className={styles.guide} data-guide>
       <p aria-live="polite">
-        {next === undefined && (view.isOver ? LIMIT : conclusion)}
+        {next === undefined && <span>{view.isOver ? LIMIT : conclusion}</span>}
         {next && (
-          <>
+          <span key={taken}>
             <b>
               Step {taken + 1} of {steps.length}.
             </b>{' '}
             {next.why} <Instruction {...next.action} />
-          </>
+          </span>
         )}
         {section && next === undefined && (
-          <>
+          <span>
             {' '}
             Read more in <Link to={section.path}>{section.title}</Link>.
-          </>
+          </span>
         )}
       </p>
       {next && (

@@ -85,7 +85,7 @@ function Run({ link, onStartOver }: { readonly link: PlaygroundLink; readonly on
       <Guide exercise={exerciseOf(link)} isPaused={isPaused} view={view} onAct={act} />
       <div className={styles.clock}>
         <span role="timer" aria-label="Simulated time" data-paused={isPaused || undefined}>
-          {(view.atMs / 1000).toFixed(1)} s
+          {`${(view.atMs / 1000).toFixed(1)} s`}
         </span>
         <Button text={isPaused ? 'Start clock' : 'Stop clock'} onClick={() => setPaused(!isPaused)} />
         <Button text="Skip 10 s" onClick={() => void send((api) => api.advance(SKIP_MS))} />

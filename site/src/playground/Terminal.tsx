@@ -30,8 +30,15 @@ export default function Terminal({ shell, view, onAct, onPackets }: Props): Reac
         {isInPlayground ? <h2>{title}</h2> : name}
         {isInPlayground && <FaultButtons machine={shell} onAct={onAct} />}
       </header>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be keyboard-focusable */}
-      <div ref={log} role="log" aria-label={`Transcript of ${name}`} tabIndex={0} onPointerUp={focusInput}>
+      <div
+        ref={log}
+        role="log"
+        aria-label={`Transcript of ${name}`}
+        translate="no"
+        // biome-ignore lint/a11y/noNoninteractiveTabindex: a scrollable region must be keyboard-focusable
+        tabIndex={0}
+        onPointerUp={focusInput}
+      >
         {lines.map(({ id, kind, text, call }) => (
           <div key={id} data-line={kind}>
             {call && onPackets && (

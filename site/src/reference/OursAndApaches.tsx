@@ -47,7 +47,7 @@ export default function OursAndApaches({ data }: { readonly data: readonly Count
             ))}
           </tbody>
         </Table>
-        {rows.length === 0 && <p>No names match “{filter}”.</p>}
+        {rows.length === 0 && <p>{`No names match “${filter}”.`}</p>}
       </main>
     </Layout>
   );

@@ -22,9 +22,7 @@ export default function RouteStatus({ route, stepId = '' }: Props): ReactNode {
     <p className={styles.status} data-route-status>
       <Link to={`${ROUTES_URL}#${route.id}`}>{route.title}</Link>
       <progress value={doneCount} max={steps.length} aria-hidden="true" />
-      <span>
-        {doneCount} of {steps.length} done
-      </span>
+      <span>{`${doneCount} of ${steps.length} done`}</span>
       {stage && <span>{stage.title}</span>}
       {!stage && next && (
         <span>

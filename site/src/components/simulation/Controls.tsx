@@ -53,10 +53,9 @@ export default function Controls(props: Props): ReactNode {
           aria-label="Step"
           aria-valuetext={`step ${cursor} of ${last}${atMs === null ? '' : `, ${atMs.toFixed(1)} ms`}`}
         />
-        <output className={styles.small}>
-          step {cursor} of {last}
-          {atMs !== null && ` · ${atMs < 10_000 ? `${atMs.toFixed(1)} ms` : `${(atMs / 1000).toFixed(1)} s`}`}
-        </output>
+        <output
+          className={styles.small}
+        >{`step ${cursor} of ${last}${atMs === null ? '' : ` · ${formatTime(atMs)}`}`}</output>
       </div>
       <div className={styles.inputs}>
         <label htmlFor={`${id}speed`}>
@@ -132,3 +131,5 @@ function Icon({ path }: { readonly path: string }): ReactNode {
     </svg>
   );
 }
+
+const formatTime = (ms: number): string => (ms < 10_000 ? `${ms.toFixed(1)} ms` : `${(ms / 1000).toFixed(1)} s`);

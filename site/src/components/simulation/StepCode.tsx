@@ -53,7 +53,7 @@ export default function StepCode({ world, scenario, choices, entries, index, sta
       onToggle={(event) => setOpen(event.currentTarget.open)}
     >
       <summary>
-        <span className={styles.headline}>
+        <span key={index} className={styles.headline}>
           {first !== undefined && <Names handler={first} isLost={reason === 'undelivered'} />}
           {first === undefined &&
             (reason === null ? 'Select a step to see the code that handled it.' : REASONS[reason])}
@@ -155,7 +155,7 @@ function Links({ code, apache }: { readonly code: FunctionCode; readonly apache:
   return (
     <p className={styles.links}>
       <Link to={code.chapter.href}>{code.chapter.label}</Link>
-      {code.apacheUrl !== null && <Link to={code.apacheUrl}>Apache's {apache}</Link>}
+      {code.apacheUrl !== null && <Link to={code.apacheUrl}>{`Apache's ${apache}`}</Link>}
     </p>
   );
 }

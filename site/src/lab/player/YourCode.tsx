@@ -42,7 +42,7 @@ export default function YourCode({ recording: { calls }, step, machine, source, 
         {line !== null && <Excerpt source={source} line={line} onShowLine={onShowLine} />}
         {latest.length === 0 && line === null && (
           <p className={panel.nothing}>
-            {calls.length > 0 && 'None of your methods has run here yet. '}
+            <span>{calls.length > 0 && 'None of your methods has run here yet. '}</span>
             Each <code>console.log</code> in your file becomes a step of the run, and its line appears here.
           </p>
         )}
@@ -67,6 +67,7 @@ function Call({
   return (
     <details
       className={clsx(styles.call, isLatest && panel.changed)}
+      translate="no"
       onToggle={({ currentTarget }) => currentTarget.scrollIntoView({ block: 'nearest' })}
     >
       <summary>
@@ -93,7 +94,7 @@ function Excerpt({
     .map((text, index) => ({ text, number: first + index }));
   return (
     <div className={styles.excerpt}>
-      <pre>
+      <pre translate="no">
         {lines.map(({ text, number }) => (
           <span key={number} className={clsx(number === line && panel.changed)} data-line={number}>
             <span className={styles.time}>{number}</span>
@@ -103,7 +104,7 @@ function Excerpt({
       </pre>
       {onShowLine && (
         <button type="button" className={panel.button} onClick={() => onShowLine(line)}>
-          Go to line {line}
+          {`Go to line ${line}`}
         </button>
       )}
     </div>

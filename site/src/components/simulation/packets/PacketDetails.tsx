@@ -17,7 +17,7 @@ export default function PacketDetails({ entry, atMs, onDrop }: Props): ReactNode
     <details className={styles.section}>
       <summary>Inspect or drop this packet</summary>
       {entry?.kind === 'packet' ? (
-        <p className={styles.what}>
+        <p className={styles.what} translate="no">
           <b>
             {entry.from} → {entry.to}
           </b>{' '}

@@ -127,7 +127,7 @@ function NodeList({
         <li key={name} className={clsx(previous && previous.nodes[index]?.status !== status && styles.changed)}>
           <b>{name}</b>
           <span className={clsx(styles.doing, !isRunning && styles.isDown)}>
-            {status}
+            <span>{status}</span>
             {isPartitioned && <em className={styles.isDown}> partitioned</em>}
           </span>
         </li>

@@ -28,9 +28,11 @@ export default function Caption({ steps, index, frames = [], isPlaying = false }
     const tags = [TITLES[kind], pauseMs >= LONG_PAUSE_MS && `${(pauseMs / 1000).toFixed(1)} s later`].filter(Boolean);
     return (
       <>
-        <p className={styles.what}>
-          {tags.length > 0 && <span className={styles.tag}>{tags.join(' · ')}</span>} <strong>{keepUnits(what)}</strong>
-        </p>{' '}
+        <p key={tags.join()} className={styles.what}>
+          {tags.length > 0 && <span className={styles.tag}>{tags.join(' · ')}</span>} <strong>
+            {keepUnits(what)}
+          </strong>{' '}
+        </p>
         <p className={styles.why}>{keepUnits(why)}</p>
       </>
     );

@@ -35,9 +35,7 @@ export default function Stage({ story, onLinkClick }: Props): ReactNode {
           {isPlaying ? 'Stop' : index === last ? 'Replay' : 'Play'}
         </button>
         <span className={styles.progress}>
-          <span data-story-step>
-            {index + 1} of {steps.length}
-          </span>
+          <span data-story-step>{`${index + 1} of ${steps.length}`}</span>
           <progress value={index + 1} max={steps.length} aria-hidden="true" />
         </span>
         {/* A disabled button would lose the focus, and with it the arrow keys. */}

@@ -35,8 +35,7 @@ export default function Buckets({ expiry, atMs }: Props): ReactNode {
   return (
     <>
       <p className={styles.explanation}>
-        It is {seconds(atMs)}. A request or ping moves its session to a later bucket. When a bucket is due, the sessions
-        in it expire.
+        {`It is ${seconds(atMs)}. A request or ping moves its session to a later bucket. When a bucket is due, the sessions in it expire.`}
       </p>
       <ol className={styles.buckets}>
         {buckets.flatMap(({ dueInMs, clients }, index) => {
@@ -47,7 +46,7 @@ export default function Buckets({ expiry, atMs }: Props): ReactNode {
               ? [
                   <li key={`before ${dueInMs}`}>
                     <span />
-                    <span className={panelStyles.small}>⋮ {emptyCount} empty buckets</span>
+                    <span className={panelStyles.small}>{`⋮ ${emptyCount} empty buckets`}</span>
                   </li>,
                 ]
               : Array.from({ length: emptyCount }, (_, tick) => row(previousMs + (tick + 1) * tickTimeMs, []));

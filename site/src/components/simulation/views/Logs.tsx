@@ -63,7 +63,7 @@ export default function Logs({ servers, logs, transactions }: Props): ReactNode 
         <tbody>
           {logs.rows.map(({ zxid, cells }) => (
             <tr key={zxid} className={epochStyle(Number(zxid >> 32n))} data-zxid={hex(zxid)}>
-              <th scope="row" title={transactions.get(zxid)}>
+              <th scope="row" title={transactions.get(zxid)} translate="no">
                 <b>0x{hex(zxid)}</b> {transactions.get(zxid)}
               </th>
               {servers.map(({ name }, index) => {

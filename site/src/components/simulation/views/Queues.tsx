@@ -10,7 +10,7 @@ export default function Queues({ queues }: { readonly queues: readonly QueueView
   return queues.map(({ path, contenders }) => (
     <div key={path} data-queue={path}>
       <p className={styles.explanation}>
-        <code>{path}</code> {contenders.length === 0 && 'has no owner.'}
+        <code>{path}</code> {contenders.length === 0 && <span>has no owner.</span>}
       </p>
       <ol className={styles.queue}>
         {contenders.map(({ name, owner, watchers }, position) => (

@@ -29,7 +29,7 @@ export default function Tree({ replicas, previous }: Props): ReactNode {
   const watches = views.flatMap((view) => view.watches);
   const paths = new Set([...views.flatMap(({ znodes }) => znodes), ...watches].map(({ path }) => path));
   return (
-    <ul className={styles.tree} data-tree>
+    <ul className={styles.tree} data-tree translate="no">
       {[...new Set(['/', ...paths])].sort(inPreorder).map((path) => {
         const versions = versionsOf(path, replicas);
         const isChanged = previous.size > 0 && JSON.stringify(versions) !== JSON.stringify(versionsOf(path, previous));

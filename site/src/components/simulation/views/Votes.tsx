@@ -34,7 +34,7 @@ function Row({ server, voters }: { readonly server: ServerFrame; readonly voters
   const votes = new Map(server.receivedVotes);
   return (
     <tr className={styles.epoch1} data-server={id}>
-      <th scope="row">
+      <th scope="row" translate="no">
         <b>{id}</b>{' '}
         <span
           className={clsx(panelStyles.doing, state === 'down' && panelStyles.isDown, isEstablished && panelStyles.isIn)}
