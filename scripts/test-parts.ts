@@ -14,6 +14,8 @@ export interface TestPart {
   readonly isLong?: boolean;
   /** Unless `--only` names it, it runs only in the exhaustive run, or never, because it is a piece of another part. */
   readonly runs?: 'if exhaustive' | 'if named';
+  /** Whether no other part may run beside it. */
+  readonly runsAlone?: boolean;
 }
 
 /** The only part whose tests are counted individually. Every other part counts as one. */
@@ -21,9 +23,6 @@ export const VITEST = 'vitest';
 
 /** The part that verifies the labs. */
 export const ANSWERS = 'answers';
-
-/** It runs Vitest again, with ports that it reserves separately, so nothing may run beside it. */
-export const WINE = 'wine';
 
 export const testParts: readonly TestPart[] = [
   { name: 'style', description: 'format and lint (Biome)', command: 'biome', args: ['check', '.'] },
@@ -111,11 +110,23 @@ export const testParts: readonly TestPart[] = [
     runs: 'if exhaustive',
   },
   {
-    name: WINE,
+    name: 'browsers',
+    description: 'the site works in Firefox and WebKit, at every width, and translated',
+    command: 'tsx',
+    args: ['scripts/site/main.node.ts', 'test', '--mode=browsers'],
+    isLong: true,
+    runs: 'if exhaustive',
+    // It builds into the same directory as `site`.
+    runsAlone: true,
+  },
+  {
+    name: 'wine',
     description: "a learner's commands and the quick tests work with Node.js for Windows, under Wine",
     command: 'tsx',
     args: ['scripts/wine/main.node.ts'],
     isLong: true,
     runs: 'if exhaustive',
+    // It runs Vitest again, with ports that it reserves separately.
+    runsAlone: true,
   },
 ];

@@ -49,7 +49,7 @@ test('test:all runs every part that tests the product, with no cache or retries'
 
 test('test:exhaustive omits nothing', () => {
   const plan = selectPlan({ exhaustive: true });
-  expect(namesOf(plan)).toEqual([...productParts.map(({ name }) => name), 'bugs', 'wine']);
+  expect(namesOf(plan)).toEqual([...productParts.map(({ name }) => name), 'bugs', 'browsers', 'wine']);
   expect(argsOf(plan, 'answers')).toEqual(['run', '--silent', 'labs:verify', '--', '--no-cache']);
   expect(plan.parts.find(({ name }) => name === VITEST)).toEqual(testParts.find(({ name }) => name === VITEST));
   expect(plan).toMatchObject({ includesPeerTests: true, omitted: null });
@@ -75,12 +75,13 @@ test('--skip-portable leaves out one Vitest project', () => {
   expect(argsOf(plan, VITEST)).toEqual(['run', '--project=!shared']);
 });
 
-test('the build ends before Vitest starts, Vitest before the site, and the site before Wine', () => {
-  const stages = stagesOf(selectPlan({ only: ['wine', 'site', 'faults', VITEST, 'build', 'style'] }).parts);
+test('the build ends before Vitest starts, Vitest before the site, and the other browsers and Wine run alone', () => {
+  const stages = stagesOf(selectPlan({ only: ['wine', 'browsers', 'site', 'faults', VITEST, 'build', 'style'] }).parts);
   expect(stages.map((stage) => stage.map(({ name }) => name))).toEqual([
     ['style', 'build'],
     [VITEST],
     ['site', 'faults'],
+    ['browsers'],
     ['wine'],
   ]);
 });

@@ -1,6 +1,6 @@
 /** Decides what an invocation of `npm test`, `test:all` or `test:exhaustive` runs and omits. */
 import { longTests, testsOfChecks } from './long-tests.js';
-import { ANSWERS, type TestPart, testParts, VITEST, WINE } from './test-parts.js';
+import { ANSWERS, type TestPart, testParts, VITEST } from './test-parts.js';
 
 export interface PlanOptions {
   readonly all?: boolean;
@@ -54,6 +54,7 @@ function productPlan(): TestPlan {
     'the cases of npm run bug',
     "the tests of the simulator's checkers and of the test harness",
     'accessibility and layout checks of further pages',
+    'the site in Firefox and WebKit, at every width, and translated',
     "a learner's commands and the quick tests under Wine",
     'further seeds and inputs for the slowest tests',
   ];
@@ -99,7 +100,7 @@ export function stagesOf(parts: readonly TestPart[]): (readonly TestPart[])[] {
   return [
     quick.filter(({ name }) => name !== VITEST),
     quick.filter(({ name }) => name === VITEST),
-    parts.filter(({ isLong, name }) => isLong && name !== WINE),
-    parts.filter(({ name }) => name === WINE),
+    parts.filter(({ isLong, runsAlone }) => isLong && !runsAlone),
+    ...parts.filter(({ runsAlone }) => runsAlone).map((part) => [part]),
   ];
 }

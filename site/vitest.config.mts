@@ -3,10 +3,10 @@ import { defineConfig } from 'vitest/config';
 /** Only reports hangs. It is too long for a slow machine to hit. */
 const GUARD_MS = 300_000;
 
-export default defineConfig({
+export default defineConfig(({ mode }) => ({
   test: {
     root: import.meta.dirname,
-    include: ['test/**/*.test.ts'],
+    include: [mode === 'browsers' ? 'test/browsers/*.test.ts' : 'test/*.test.ts'],
     setupFiles: '../tests/harness/file-setup.node.ts',
     reporters: ['default', '../tests/harness/cpu-reporter.node.ts'],
     testTimeout: GUARD_MS,
@@ -15,4 +15,4 @@ export default defineConfig({
     // A worker and its browser take turns, so together they use about one core.
     maxWorkers: '100%',
   },
-});
+}));

@@ -54,7 +54,7 @@ export function describeSite(name: string, define: (site: Site) => void, serve =
   describe(name, () => define(site));
 }
 
-async function serveTestBuild(): Promise<StaticServer> {
+export async function serveTestBuild(): Promise<StaticServer> {
   if (!existsSync(join(testBuildDirectory, 'index.html')))
     throw new Error('site/build-test is missing: run npm run site -- test first');
   return serveDirectory(testBuildDirectory, TEST_BASE_URL);
