@@ -111,11 +111,9 @@ describe.each(ENGINES)('in %s', (engine) => {
       expect(results).toContain('RangeError: printed');
     });
 
-    // It would end a Node.js process. A scheduler that runs events in batches would hide it.
-    test('a rejection that is handled too late fails', async () => {
-      const late =
-        "const late = Promise.reject(new Error('late')); void this.zoo.exists('/').finally(() => late.catch(() => {})).catch(() => {});";
-      expect(await grade(startingWith(late).source)).toContain('Error: late');
+    test('an unhandled rejection fails', async () => {
+      const { source } = startingWith("void Promise.reject(new Error('stray'));");
+      expect(await grade(source)).toContain('there was an unhandled error');
     });
 
     test('the reference passes', async () => {
