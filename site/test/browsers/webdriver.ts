@@ -1,15 +1,16 @@
 /** Drives Debian's Firefox and WebKitGTK through the W3C WebDriver protocol. Playwright works only with its own builds of them. */
-import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Readable } from 'node:stream';
 import { expect, vi } from 'vitest';
 import { freePort } from '../../../chapters/runtime/node/free-port.node.js';
+import { projectPath } from '../../../tests/harness/project-files.node.js';
+import { HANG_TIMEOUT_MS, spawnManaged } from '../../../tests/processes/child-process.node.js';
 
 export const ENGINES = ['Firefox', 'WebKit'] as const;
 
-/** Only reports hangs. */
-const START_TIMEOUT_MS = 240_000;
 const RELEASE_KEYS = '\uE000';
 const ELEMENT_ID = 'element-6066-11e4-a52e-4f735466cecf';
 
@@ -21,7 +22,7 @@ export class Browser {
     const port = await freePort();
     const alwaysMatch = engine === 'Firefox' ? this.startGeckodriver(port) : await this.startWebKitDriver(port);
     const driverUrl = `http://127.0.0.1:${port}`;
-    await vi.waitFor(() => send('GET', `${driverUrl}/status`), START_TIMEOUT_MS);
+    await vi.waitFor(() => send('GET', `${driverUrl}/status`), HANG_TIMEOUT_MS);
     const { sessionId } = await send<{ sessionId: string }>('POST', `${driverUrl}/session`, {
       capabilities: { alwaysMatch },
     });
@@ -80,14 +81,14 @@ export class Browser {
   /** @returns the session's capabilities */
   private startGeckodriver(port: number): object {
     const binary = findProgram('firefox-esr', 'apt-get install firefox-esr');
-    const prefix = join(import.meta.dirname, '../../../node_modules/.cache/geckodriver');
+    const prefix = projectPath('node_modules/.cache/geckodriver');
     const geckodriver = join(prefix, 'bin/geckodriver');
     if (!existsSync(geckodriver)) {
       const micromamba = findProgram('micromamba', "install conda-forge's micromamba, which fetches geckodriver");
       const source = ['--override-channels', '--channel=conda-forge', 'geckodriver'];
       execFileSync(micromamba, ['create', '--yes', '--quiet', '--prefix', prefix, ...source]);
     }
-    this.processes.push(spawn(geckodriver, [`--port=${port}`, '--websocket-port=0'], { stdio: 'ignore' }));
+    this.processes.push(spawnManaged(geckodriver, [`--port=${port}`, '--websocket-port=0'], { stdio: 'ignore' }));
     return { 'moz:firefoxOptions': { binary, args: ['-headless'] } };
   }
 
@@ -95,13 +96,13 @@ export class Browser {
   private async startWebKitDriver(port: number): Promise<object> {
     const driver = findProgram('WebKitWebDriver', 'apt-get install webkit2gtk-driver');
     const screenArgs = ['-displayfd', '1', '-screen', '0', '1400x1000x24', '-nolisten', 'tcp'];
-    const screen = spawn(findProgram('Xvfb', 'apt-get install xvfb'), screenArgs, {
+    const screen = spawnManaged(findProgram('Xvfb', 'apt-get install xvfb'), screenArgs, {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     this.processes.push(screen);
-    const [display] = await once(screen.stdout, 'data');
+    const [display] = await once(screen.stdout as Readable, 'data');
     const env = { ...process.env, DISPLAY: `:${Number(display)}`, WEBKIT_DISABLE_COMPOSITING_MODE: '1' };
-    this.processes.push(spawn(driver, [`--port=${port}`], { env, stdio: 'ignore' }));
+    this.processes.push(spawnManaged(driver, [`--port=${port}`], { env, stdio: 'ignore' }));
     return {};
   }
 }
