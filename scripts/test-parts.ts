@@ -111,7 +111,7 @@ export const testParts: readonly TestPart[] = [
   },
   {
     name: 'browsers',
-    description: 'the site works in Firefox and WebKit, at every width, and translated',
+    description: 'the site in Firefox and WebKit, at every width, and translated',
     command: 'tsx',
     args: ['scripts/site/main.node.ts', 'test', '--mode=browsers'],
     isLong: true,

@@ -4,5 +4,5 @@
  */
 export const oldBrowserScript = `if (!(window.AbortSignal && AbortSignal.any)) addEventListener('DOMContentLoaded', function () {
   document.body.insertAdjacentHTML('afterbegin', '<div class="alert alert--warning" role="alert">This browser is too old ' +
-    'for the simulations and labs. They need Safari or iOS 17.4, Chrome or Edge 116, or Firefox 124.</div>');
+    'for parts of the simulations and labs, which need Safari or iOS 17.4, Chrome or Edge 116, or Firefox 124.</div>');
 });`;
