@@ -13,7 +13,7 @@ import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 /** The subdirectory of `dataDir` and `dataLogDir` that holds the data files. The number is the format version. */
 export const VERSION_DIR = 'version-2';
 
-/** The values of `snapshot.compression.method`. A reader determines the compression from the file extension. */
+/** The values of `snapshot.compression.method`. Each codec is also a file extension. */
 export type SnapshotCompression = 'none' | 'gz' | 'snappy';
 
 export interface LogFileName {

@@ -70,19 +70,24 @@ export function isValidSnapshotTail(file: SizedSource): boolean {
 }
 
 /** Like `isValidSnapshotTail`, but for a compressed file it can check only the magic number. */
-export function isPlausibleSnapshot(file: SizedSource, compression: SnapshotCompression): boolean {
-  if (compression === 'none') return isValidSnapshotTail(file);
-  return hasBytesAt(file, compression === 'gz' ? GZIP_MAGIC : SNAPPY_MAGIC, 0);
+export function isPlausibleSnapshot(file: SizedSource): boolean {
+  return detectCompression(file) !== 'none' || isValidSnapshotTail(file);
+}
+
+/** Zoowalk only: goes by the magic number, because a backup can have any name. Apache's readers go by the extension. */
+export function detectCompression(file: Pick<DiskFile, 'read'>): SnapshotCompression {
+  if (hasBytesAt(file, GZIP_MAGIC, 0)) return 'gz';
+  return hasBytesAt(file, SNAPPY_MAGIC, 0) ? 'snappy' : 'none';
 }
 
 /** A smaller file has no room for a header and the final "/". */
 const MIN_SNAPSHOT_BYTES = 10;
 /** The last five bytes of a seal. */
 export const SNAPSHOT_TAIL = Buffer.from([0, 0, 0, 1, 0x2f]);
-export const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
+const GZIP_MAGIC = Buffer.from([0x1f, 0x8b]);
 export const SNAPPY_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);
 
-function hasBytesAt(file: SizedSource, expected: Buffer, positionBytes: number): boolean {
+function hasBytesAt(file: Pick<DiskFile, 'read'>, expected: Buffer, positionBytes: number): boolean {
   const actual = Buffer.alloc(expected.length);
   return file.read(actual, positionBytes) === expected.length && actual.equals(expected);
 }

@@ -58,13 +58,13 @@ export class DataDirs implements PurgeableDirs {
     return isValid;
   }
 
-  private async hasValidChecksum({ name, compression }: SnapshotFileName): Promise<boolean> {
+  private async hasValidChecksum({ name }: SnapshotFileName): Promise<boolean> {
     try {
       const file = await this.disk.openAsync(`${this.directories.snapshotDirectory}/${this.prefix}${name}`, 'read');
       try {
         const prefetched = new PrefetchedFile(file);
         await prefetched.prefetch(PREFETCH_BYTES);
-        return await hasValidSnapshotChecksum(prefetched, compression, async () => {
+        return await hasValidSnapshotChecksum(prefetched, async () => {
           await prefetched.prefetch(PREFETCH_BYTES);
           await this.yieldToEventLoop();
         });

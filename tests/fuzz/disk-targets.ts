@@ -8,7 +8,7 @@ import { adler32 } from '#20-data-files/io/adler32.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
-import { TERMINATOR } from '#20-data-files/snapshot-format.js';
+import { detectCompression, TERMINATOR } from '#20-data-files/snapshot-format.js';
 import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { encodeSerializedEntry, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
@@ -113,11 +113,10 @@ export class CompressedSnapshotTarget implements FuzzTarget {
     this.seeds = [files.snappy, files.gz].map((body, chunkSeed) => ({ frames: [{ body, length: null }], chunkSeed }));
   }
 
-  /** The frames form the file, and `chunkSeed` selects the codec. */
-  async run({ frames, chunkSeed }: FuzzInput): Promise<string> {
-    const compression = chunkSeed % 2 === 0 ? 'snappy' : 'gz';
+  /** The frames form the file. */
+  async run({ frames }: FuzzInput): Promise<string> {
     const file = bufferSource('snapshot.1', Buffer.concat(frames.map(({ body }) => body)));
-    const source = decompress(file, compression);
+    const [compression, source] = [detectCompression(file), decompress(file)];
     const chunk = Buffer.alloc(0x1000);
     let position = 0;
     for (let read = -1; read !== 0 && position < MAX_DECOMPRESSED_BYTES; position += read)

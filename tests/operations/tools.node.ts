@@ -55,10 +55,10 @@ export function keepNeeded(deployment: Deployment, id: number): void {
 
 /** Skips incomplete files, because Apache writes a snapshot under its final name. */
 export function newestSnapshot(directory: string): SnapshotFileName {
-  const newest = sortSnapshotNames(readdirSync(directory)).find(({ name, compression }) => {
+  const newest = sortSnapshotNames(readdirSync(directory)).find(({ name }) => {
     const file = new RealDisk().open(join(directory, name), 'read');
     try {
-      return isPlausibleSnapshot(file, compression);
+      return isPlausibleSnapshot(file);
     } finally {
       file.close();
     }

@@ -4,7 +4,6 @@
  */
 import { Buffer } from 'node:buffer';
 import type { DiskFile } from '#00-introduction/world.js';
-import type { SnapshotCompression } from '#20-data-files/file-names.js';
 import { Adler32 } from '#20-data-files/io/adler32.js';
 import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { isPlausibleSnapshot, SEAL_BYTES, SNAPSHOT_TAIL } from '#20-data-files/snapshot-format.js';
@@ -14,11 +13,10 @@ const SLICE_BYTES = 0x4_0000;
 /** @param afterSlice awaited after each slice, so that the server can keep serving */
 export async function hasValidSnapshotChecksum(
   file: Pick<DiskFile, 'path' | 'sizeBytes' | 'read'>,
-  compression: SnapshotCompression,
   afterSlice: () => Promise<void>,
 ): Promise<boolean> {
-  if (!isPlausibleSnapshot(file, compression)) return false;
-  const source = decompress(file, compression);
+  if (!isPlausibleSnapshot(file)) return false;
+  const source = decompress(file);
   const adler = new Adler32();
   const buffer = Buffer.alloc(SEAL_BYTES + SLICE_BYTES);
   /** Bytes held back at the start of the buffer and not yet checksummed, because they may be the last seal. */

@@ -26,11 +26,10 @@ async function compress(compression: Codec, chunks: readonly Buffer[]): Promise<
   return Buffer.concat(compressed);
 }
 
-const sourceOf = (compressed: Buffer, compression: Codec) =>
-  decompress(bufferSource(`snapshot.1.${compression}`, compressed), compression);
+const sourceOf = (compressed: Buffer) => decompress(bufferSource('snapshot.1', compressed));
 
-function decompressAll(compressed: Buffer, compression: Codec): Buffer {
-  const source = sourceOf(compressed, compression);
+function decompressAll(compressed: Buffer): Buffer {
+  const source = sourceOf(compressed);
   const chunks: Buffer[] = [];
   for (let at = 0; ; ) {
     const chunk = Buffer.alloc(10_000);
@@ -72,10 +71,9 @@ function snapshotOf(nodes: number, nodeBytes: number): Buffer[] {
   return [...chunks, Buffer.from(writer.drain())];
 }
 
-const isValid = (bytes: Buffer, compression: Codec | 'none', readSizeBytes = 100_000): Promise<boolean> =>
+const isValid = (bytes: Buffer, readSizeBytes = 100_000): Promise<boolean> =>
   hasValidSnapshotChecksum(
     { ...withShortReads(bufferSource('snapshot.1', bytes), readSizeBytes), sizeBytes: () => bytes.length },
-    compression,
     async () => {},
   );
 
@@ -85,7 +83,7 @@ describe.each(CODECS)('%s', (compression) => {
       const bytes = sampleBytes(seed, sizeBytes);
       const middle = Math.floor(sizeBytes / 3);
       const compressed = await compress(compression, [bytes.subarray(0, middle), bytes.subarray(middle)]);
-      expect(decompressAll(compressed, compression).equals(bytes), `${sizeBytes} bytes`).toBe(true);
+      expect(decompressAll(compressed).equals(bytes), `${sizeBytes} bytes`).toBe(true);
       if (compression === 'gz') expect(gunzipSync(compressed).equals(bytes)).toBe(true);
     }
   });
@@ -94,8 +92,7 @@ describe.each(CODECS)('%s', (compression) => {
     const plain = snapshotOf(500, 100);
     const compressed = await compress(compression, plain);
     expect(compressed.length).toBeLessThan(Buffer.concat(plain).length / 4);
-    expect(await isValid(compressed, compression)).toBe(true);
-    expect(await isValid(compressed, 'none')).toBe(false);
+    expect(await isValid(compressed)).toBe(true);
   });
 
   test('never yields partial data as valid when the file is truncated', async () => {
@@ -104,11 +101,11 @@ describe.each(CODECS)('%s', (compression) => {
     let validCount = 0;
     for (let sizeBytes = 0; sizeBytes < compressed.length; sizeBytes++) {
       const torn = compressed.subarray(0, sizeBytes);
-      if (await isValid(torn, compression)) {
-        expect(decompressAll(torn, compression).equals(Buffer.concat(plain))).toBe(true);
+      if (await isValid(torn)) {
+        expect(decompressAll(torn).equals(Buffer.concat(plain))).toBe(true);
         validCount++;
       } else {
-        const { reason } = thrownBy(SnapshotError, () => readSnapshot(sourceOf(torn, compression), VISITOR));
+        const { reason } = thrownBy(SnapshotError, () => readSnapshot(sourceOf(torn), VISITOR));
         expect(reason, `truncated at ${sizeBytes}`).toBe('end-of-data');
       }
     }
@@ -125,8 +122,8 @@ describe.each(CODECS)('%s', (compression) => {
       const corrupted = Buffer.from(compressed);
       const at = random.integer(compressed.length);
       corrupted[at] = (corrupted[at] as number) ^ (1 << random.integer(8));
-      if (await isValid(corrupted, compression)) {
-        expect(decompressAll(corrupted, compression).equals(Buffer.concat(plain))).toBe(true);
+      if (await isValid(corrupted)) {
+        expect(decompressAll(corrupted).equals(Buffer.concat(plain))).toBe(true);
       } else detectedCount++;
     }
     expect(detectedCount).toBeGreaterThan(400);
@@ -149,7 +146,7 @@ test('an excessive length is rejected before the data is decompressed', () => {
       return count;
     },
   };
-  const error = thrownBy(SnapshotError, () => readSnapshot(decompress(instrumented, 'gz'), VISITOR));
+  const error = thrownBy(SnapshotError, () => readSnapshot(decompress(instrumented), VISITOR));
   expect(error.reason).toBe('unreasonable-length');
   expect(readBytes).toBeLessThan(compressed.length / 10);
 });

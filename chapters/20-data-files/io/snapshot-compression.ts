@@ -1,6 +1,5 @@
 /**
- * Snapshot compression. A compressed file contains an ordinary snapshot, including its seals. The file extension
- * identifies the codec:
+ * Snapshot compression. A compressed file contains an ordinary snapshot, including its seals. There are two codecs:
  *
  *     snapshot.1b.gz       gzip (RFC 1952): one member, or several concatenated members
  *     snapshot.1b.snappy   82 'SNAPPY' 00 · int version 1 · int compatible version 1 · ( int length · block )*
@@ -19,12 +18,13 @@ import type { Disk } from '#00-introduction/world.js';
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
 import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
 import { compressBlock, decompressBlock, MAX_INPUT_BLOCK_BYTES } from '#20-data-files/io/snappy.js';
-import { SNAPPY_MAGIC } from '#20-data-files/snapshot-format.js';
+import { detectCompression, SNAPPY_MAGIC } from '#20-data-files/snapshot-format.js';
 
 // -------------------------------------------------------------------------------------------- reading
 
 /** Returns a streaming source of the file's decompressed contents. It must be read sequentially. */
-export function decompress(file: ByteSource, compression: SnapshotCompression): ByteSource {
+export function decompress(file: ByteSource): ByteSource {
+  const compression = detectCompression(file);
   if (compression === 'none') return file;
   return new DecompressedSource(file.path, compression === 'gz' ? gunzip(file) : decompressSnappy(file));
 }

@@ -181,19 +181,15 @@ function toRecoveryError(error: unknown, { zxid }: SnapshotFileName): unknown {
 }
 
 /** @throws {RecoveryError | SnapshotError | DiskError} */
-function loadSnapshot(
-  file: ReadableFile,
-  { zxid, compression }: SnapshotFileName,
-  settings: RecoverySettings,
-): LoadedSnapshot {
+function loadSnapshot(file: ReadableFile, { zxid }: SnapshotFileName, settings: RecoverySettings): LoadedSnapshot {
   const { path } = file;
   const tree = new DataTree(settings);
   const sessionTimeoutsMs = new Map<SessionId, number>();
   let lastTimeMs = 0;
-  if (!isPlausibleSnapshot(file, compression))
+  if (!isPlausibleSnapshot(file))
     throw new RecoveryError(`${path}: the snapshot is incomplete or corrupt; the file was left in place`);
   const sections = readSnapshot(
-    decompress(settings.progress?.track(file) ?? file, compression),
+    decompress(settings.progress?.track(file) ?? file),
     {
       session: (id, timeoutMs) => {
         // After a corrupt count, the nodes are read as sessions and could fill the heap. Their zeros soon repeat an ID.

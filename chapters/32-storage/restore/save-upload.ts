@@ -7,7 +7,7 @@ import type { Disk } from '#00-introduction/world.js';
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
 import { ByteWindow, bufferSource } from '#20-data-files/io/byte-source.js';
 import { decompress } from '#20-data-files/io/snapshot-compression.js';
-import { GZIP_MAGIC, SNAPPY_MAGIC, SNAPSHOT_MAGIC } from '#20-data-files/snapshot-format.js';
+import { detectCompression, SNAPPY_MAGIC, SNAPSHOT_MAGIC } from '#20-data-files/snapshot-format.js';
 import { parentDirectory } from '#runtime/disk-path.js';
 
 export class UploadError extends Error {
@@ -52,10 +52,9 @@ async function readHead(
   chunks: AsyncIterator<Uint8Array>,
 ): Promise<{ head: Buffer; compression: SnapshotCompression }> {
   const start = await extend(Buffer.alloc(0), chunks, SNAPPY_MAGIC.length);
-  const startsWith = (magic: Buffer): boolean => magic.equals(start.subarray(0, magic.length));
-  const compression = startsWith(GZIP_MAGIC) ? 'gz' : startsWith(SNAPPY_MAGIC) ? 'snappy' : 'none';
+  const compression = detectCompression(bufferSource('upload', start));
   const head = compression === 'none' ? start : await extend(start, chunks, COMPRESSED_HEAD_BYTES);
-  const content = new ByteWindow(decompress(bufferSource('upload', head), compression));
+  const content = new ByteWindow(decompress(bufferSource('upload', head)));
   if (content.ensure(0, 4) < 4 || content.memory.readInt32BE(0) !== SNAPSHOT_MAGIC)
     throw new UploadError('The request body is not a complete snapshot');
   return { head, compression };

@@ -25,11 +25,12 @@ async function recoveryMessages(readMs: number): Promise<string[]> {
 
 test('a slow recovery logs its progress every few seconds, and then a summary', async () => {
   expect(await recoveryMessages(1000)).toEqual([
+    'reading /data/version-2/snapshot.0: 0 of 0 MB',
     'reading /logs/version-2/log.1: 0 of 2 MB',
     'reading /logs/version-2/log.1: 1 of 2 MB',
-    'reading /logs/version-2/log.1: 1 of 2 MB',
     'reading /logs/version-2/log.1: 2 of 2 MB',
-    'loaded 25 nodes and 20 transactions after the snapshot in 14.0 s',
+    'reading /logs/version-2/log.1: 2 of 2 MB',
+    'loaded 25 nodes and 20 transactions after the snapshot in 16.0 s',
   ]);
 });
 

@@ -1,6 +1,4 @@
-/** Opens a data file as a `ByteSource`, decompressing it if its extension names a codec. */
-import { basename } from 'node:path';
-import { parseSnapshotName } from '#20-data-files/file-names.js';
+/** Opens a data file as a `ByteSource`, decompressing it if necessary. */
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
@@ -13,7 +11,7 @@ export function withSource<T>(file: string, use: (source: ByteSource) => T): T {
   const path = absolutePath(file);
   const opened = new RealDisk().open(path, 'read');
   try {
-    return use(decompress(opened, parseSnapshotName(basename(path))?.compression ?? 'none'));
+    return use(decompress(opened));
   } finally {
     opened.close();
   }

@@ -106,8 +106,8 @@ describe("Apache's snapshots", () => {
 
   it.each(['gz', 'snappy'] as const)('have the same contents when compressed with %s', (compression) => {
     const file = new RealDisk().open(golden(`snapshot.1b.${compression}`), 'read');
-    expect(isPlausibleSnapshot(file, compression)).toBe(true);
-    const { nodes } = copySnapshot(decompress(file, compression));
+    expect(isPlausibleSnapshot(file)).toBe(true);
+    const { nodes } = copySnapshot(decompress(file));
     file.close();
     expect(nodes).toEqual(copySnapshot(bufferSource('s', readFileSync(golden('snapshot.1b')))).nodes);
     proves('SN-07', 'SN-08');

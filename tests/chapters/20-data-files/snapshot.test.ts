@@ -7,7 +7,12 @@ import type { ACL, StatPersisted } from '#05-jute/records/data.js';
 import { NO_SESSION, type SessionId, sessionId, zxid } from '#06-network-protocol/ids.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
-import { EMPTY_DIGEST, isPlausibleSnapshot, isValidSnapshotTail } from '#20-data-files/snapshot-format.js';
+import {
+  detectCompression,
+  EMPTY_DIGEST,
+  isPlausibleSnapshot,
+  isValidSnapshotTail,
+} from '#20-data-files/snapshot-format.js';
 import { readSnapshot, SnapshotError, type SnapshotOptions } from '#20-data-files/snapshot-reader.js';
 import { type SnapshotTrailer, SnapshotWriter } from '#20-data-files/snapshot-writer.js';
 import { OPEN_ACL, withShortReads } from '#tests/fixtures/sample-log.js';
@@ -284,10 +289,8 @@ describe('the quick snapshot validity check', () => {
   it('checks the magic number of a compressed file', () => {
     const gz = sized(Buffer.from([0x1f, 0x8b, 8, 0]));
     const snappy = sized(Buffer.from('\x82SNAPPY\0\0\0\0\x01', 'latin1'));
-    expect(isPlausibleSnapshot(gz, 'gz')).toBe(true);
-    expect(isPlausibleSnapshot(gz, 'snappy')).toBe(false);
-    expect(isPlausibleSnapshot(snappy, 'snappy')).toBe(true);
-    expect(isPlausibleSnapshot(snappy, 'gz')).toBe(false);
-    expect(isPlausibleSnapshot(sized(write(SMALL)), 'none')).toBe(true);
+    const files = [gz, snappy, sized(write(SMALL)), sized(Buffer.from([0x1f, 0x8a, 8, 0]))];
+    expect(files.map(detectCompression)).toEqual(['gz', 'snappy', 'none', 'none']);
+    expect(files.map(isPlausibleSnapshot)).toEqual([true, true, true, false]);
   });
 });

@@ -49,6 +49,16 @@ describe.each(['gz', 'snappy'] as const)('snapshots compressed with %s', (compre
     expect(fixture.warnings).toEqual([]);
   });
 
+  test('are recognized under a name without the extension, as a downloaded backup has', async () => {
+    const fixture = new DataDirFixture();
+    await write(fixture, await open(fixture, compression), 1, 5);
+    for (const path of [`${LOG_DIR}/log.1`, `${SNAPSHOT_DIR}/snapshot.0.${compression}`]) fixture.disk.remove(path);
+    fixture.disk.rename(`${SNAPSHOT_DIR}/snapshot.5.${compression}`, `${SNAPSHOT_DIR}/snapshot.5`);
+    const dirs = new DataDirs(fixture.machine.world, { snapshotDirectory: SNAPSHOT_DIR, logDirectory: LOG_DIR });
+    expect(await fixture.simulation.settle(findNewestValidSnapshots(dirs, 9))).toHaveLength(1);
+    expect((await open(fixture, 'none')).tree.require('/node-5').data?.length).toBe(50_000);
+  });
+
   test('are skipped with a warning if they are truncated', async () => {
     const fixture = new DataDirFixture();
     const database = await open(fixture, 'none');

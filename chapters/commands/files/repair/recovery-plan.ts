@@ -83,7 +83,7 @@ export function planRecovery(disk: Disk, directories: DataDirectories, { pastDam
   for (const file of snapshots) {
     const path = `${snapshotDirectory}/${file.name}`;
     try {
-      const latestZxid = withFile(disk, path, (compressed) => readLatestZxid(decompress(compressed, file.compression)));
+      const latestZxid = withFile(disk, path, (compressed) => readLatestZxid(decompress(compressed)));
       found = { base: { kind: 'snapshot', file, path }, latestZxid };
       break;
     } catch (error) {
@@ -150,7 +150,7 @@ function loadPartialTree(disk: Disk, base: BaseState, log: RecoverableLog): Part
   if (base.kind === 'empty') return { tree: DataTree.fresh({ extendedTypes: true }), omittedDigest: 0n, digest: null };
   const { path, file } = base;
   return readPartialTree(
-    (use) => withFile(disk, path, (compressed) => use(decompress(compressed, file.compression))),
+    (use) => withFile(disk, path, (compressed) => use(decompress(compressed))),
     file.zxid,
     contiguousTransactions(disk, log),
   );
@@ -203,9 +203,7 @@ function findReadableSnapshot(
 ): { readonly base: BaseState; readonly latestZxid: Zxid } | null {
   for (const file of corruptSnapshots) {
     const path = `${directory}/${file.name}`;
-    const found = withFile(disk, path, (source) =>
-      findReadableNodes(decompress(zeroFillReadErrors(source), file.compression)),
-    );
+    const found = withFile(disk, path, (source) => findReadableNodes(decompress(zeroFillReadErrors(source))));
     if (found === null) continue;
     const { count: nodes, endBytes, latestZxid } = found;
     return { base: { kind: 'corrupt', file, path, nodes, endBytes }, latestZxid };

@@ -9,6 +9,7 @@ import { writeEpochFile } from '#20-data-files/epoch-file.js';
 import { formatLogName, formatSnapshotName } from '#20-data-files/file-names.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { decompress } from '#20-data-files/io/snapshot-compression.js';
+import { detectCompression } from '#20-data-files/snapshot-format.js';
 import { MAX_STORED_BYTES, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { DataFiles } from '#32-storage/database/data-files.js';
 import type { DataDirectories } from '#32-storage/history/truncate-log.js';
@@ -42,7 +43,8 @@ export async function writeRecoveredData(
     const tree = DataTree.fresh({ extendedTypes: true });
     await takeSnapshot(disk, snapshotDirectory, tree, new Map(), { lastZxid: false });
   } else {
-    const name = formatSnapshotName(base.file.zxid, base.kind === 'snapshot' ? base.file.compression : 'none');
+    const compression = base.kind === 'snapshot' ? withFile(disk, base.path, detectCompression) : 'none';
+    const name = formatSnapshotName(base.file.zxid, compression);
     const unfinished = `${snapshotDirectory}/${UNFINISHED_PREFIX}${name}`;
     withFile(disk, base.path, (source) => copySnapshot(disk, source, base, unfinished));
     disk.rename(unfinished, `${snapshotDirectory}/${name}`);
@@ -69,7 +71,7 @@ async function writeFinalSnapshot(disk: Disk, into: DataDirectories): Promise<vo
 
 function copySnapshot(disk: Disk, source: ByteSource, base: BaseState, path: string): void {
   if (base.kind === 'corrupt') {
-    writeReadableNodes(decompress(zeroFillReadErrors(source), base.file.compression), base.endBytes, disk, path);
+    writeReadableNodes(decompress(zeroFillReadErrors(source)), base.endBytes, disk, path);
     return;
   }
   const file = disk.open(path, 'create');
