@@ -35,6 +35,12 @@ describe('LatencyHistogram', () => {
     }
   });
 
+  test('does not understate a value beyond the last bucket', () => {
+    const histogram = new LatencyHistogram();
+    histogram.record(500_000_000);
+    expect(histogram.percentileUs(50)).toBe(500_000_000);
+  });
+
   test('records several occurrences of a latency at once', () => {
     const histogram = new LatencyHistogram();
     histogram.record(10, 98);

@@ -56,7 +56,8 @@ export class LatencyHistogram {
   percentileUs(percent: number): number {
     const rank = Math.max(1, Math.ceil((percent / 100) * this.total));
     let cumulativeCount = 0;
-    for (let bucket = 0; bucket < BUCKETS; bucket++) {
+    // The last bucket has no upper bound.
+    for (let bucket = 0; bucket < BUCKETS - 1; bucket++) {
       cumulativeCount += this.counters[bucket] as number;
       if (cumulativeCount >= rank) return Math.min(highestTicksOf(bucket) / TICKS_PER_US, this.largestUs);
     }

@@ -7,12 +7,12 @@ import { Summary } from '#runtime/summary.js';
 export class DatabaseStats {
   /** The duration of each group commit in milliseconds, and its number of transactions. */
   readonly commitTimes = Summary.spread();
-  readonly commitSizes = new Summary();
+  readonly commitSizes = Summary.spread();
   /** The number of commits that exceeded the warning threshold. */
   slowFsyncs = 0;
   /** The duration of recovery in milliseconds, and the number of transactions that it replayed. */
-  readonly loadTimes = new Summary();
-  readonly replayedTxns = new Summary();
+  readonly loadTimes = Summary.spread();
+  readonly replayedTxns = Summary.spread();
 
   private readonly clock: Clock;
   private readonly log: Log;
@@ -27,8 +27,9 @@ export class DatabaseStats {
   }
 
   onLoaded(startMs: number, { isNew, replayed }: RecoveryResult): void {
-    this.loadTimes.add(this.clock.monotonicMs() - startMs);
-    if (!isNew) this.replayedTxns.add(replayed);
+    const nowMs = this.clock.monotonicMs();
+    this.loadTimes.add(nowMs - startMs, nowMs);
+    if (!isNew) this.replayedTxns.add(replayed, nowMs);
   }
 
   onAppend(): void {
@@ -37,9 +38,10 @@ export class DatabaseStats {
 
   /** Records the batch size and returns the start time. */
   onFsyncStart(): number {
-    if (this.nextBatchSize > 0) this.commitSizes.add(this.nextBatchSize);
+    const nowMs = this.clock.monotonicMs();
+    if (this.nextBatchSize > 0) this.commitSizes.add(this.nextBatchSize, nowMs);
     this.nextBatchSize = 0;
-    return this.clock.monotonicMs();
+    return nowMs;
   }
 
   onFsyncEnd(startMs: number): void {

@@ -2,7 +2,7 @@
  * Tests that an ensemble exports the metrics used by dashboards and alerts for Apache ZooKeeper, and that a real
  * Prometheus scrapes them and fires this chapter's alerts.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -15,6 +15,7 @@ import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensembl
 import { siteText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
+import { projectPath } from '#tests/harness/project-files.node.js';
 import { proves } from '#tests/harness/proves.js';
 import { peers, prometheusBinary } from '#tests/peers/peers.node.js';
 import { spawnManaged } from '#tests/processes/child-process.node.js';
@@ -22,7 +23,7 @@ import { spawnManaged } from '#tests/processes/child-process.node.js';
 /** The metrics used by ZooKeeper's Grafana dashboard (10465) and by the alerts in its monitoring guide. */
 const REQUIRED_METRICS = `
   znode_count ephemerals_count global_sessions local_sessions approximate_data_size packets_received packets_sent
-  unrecoverable_error_count digest_mismatches_count startup_txns_loaded_count startup_txns_loaded_sum dbinittime_count
+  unrecoverable_error_count digest_mismatches_count startup_txns_loaded startup_txns_loaded_count startup_txns_loaded_sum dbinittime dbinittime_count
   dbinittime_sum quorum_size leader_uptime learners synced_non_voting_followers synced_observers election_time
   election_time_count election_time_sum uptime learner_commit_received_count commit_count snap_count diff_count looking_count
   proposal_count last_proposal_size max_proposal_size min_proposal_size follower_sync_time_sum watch_count
@@ -64,10 +65,30 @@ beforeAll(async () => {
   await zoo.simulation.runFor(1000);
 });
 
-test('every metric used by the dashboard and the alerts is exported by some member', () => {
+/** What the manual writes like a metric, but is a setting, a command or a metric that Zoowalk lacks. */
+const NOT_OUR_METRICS =
+  /^(connection_throttle_|jvm_|request_throttle_max|throttled_op_wait|last_zxid|initial_conf|system_prop)/;
+
+/** The names in the manual that have an underscore or are in its table of substitutes, without the missing metrics. */
+function metricsInManual(): string[] {
+  const pages = readdirSync(projectPath('site/operations')).map((name) => siteText(`operations/${name}`).source);
+  const rows = /\| Panels \|.*?\n\n/s.exec(pages.join('\n'))?.[0] ?? '';
+  const substitutes = rows.replace(/^\|[^|]*\|[^|]*/gm, '').match(/(?<=`)\w+(?=`)/g) ?? [];
+  const others =
+    pages
+      .join('\n')
+      .replace(rows, '')
+      .match(/(?<=`)[a-z]+(_[a-z]+)+(?=`)/g) ?? [];
+  return [...substitutes, ...others]
+    .map((name) => name.replace(/^zk_/, ''))
+    .filter((name) => !NOT_OUR_METRICS.test(name));
+}
+
+test('every metric used by the dashboard, the alerts and the manual is exported by some member', () => {
   const processMetrics = new Map([
     ['open_file_descriptor_count', 20],
     ['max_file_descriptor_count', 1024],
+    ['container_memory_limit_bytes', 2 ** 30],
     ...memoryMetrics(),
   ]);
   const texts = zoo.members.map(({ peer }) => formatPrometheus(peer ?? { server: null }, processMetrics)).join('');
@@ -77,7 +98,8 @@ test('every metric used by the dashboard and the alerts is exported by some memb
     ([, rule = '']) => rule.match(/\b[a-z]+_[a-z_]+\b(?!\()/g) ?? [],
   );
   expect(used).toContain('synced_followers');
-  expect(used.filter((name) => !names.has(name))).toEqual([]);
+  expect(metricsInManual()).toEqual(expect.arrayContaining(['dbinittime', 'snap_count']));
+  expect([...used, ...metricsInManual()].filter((name) => !names.has(name))).toEqual([]);
   proves('ME-02', 'ME-05');
 });
 
