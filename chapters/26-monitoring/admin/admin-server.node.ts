@@ -259,6 +259,11 @@ export class AdminServer {
     const request = { ...caller, method, parameters, body: response.req };
     const result = await runCommand(commands, name, target.server, request);
     const { command, status = 200, headers, error = null, fields, file } = result;
+    // A backup job may not notice, least of all the status 200 of a server that is not serving.
+    if (error !== null && commands.some(({ names, requiresAuth }) => requiresAuth && names.includes(name)))
+      this.dependencies.log.warn(
+        `admin command ${name} from ${printable(host)} failed with status ${status}: ${error}`,
+      );
     if (file) {
       response.writeHead(status, {
         ...headers,

@@ -1,8 +1,6 @@
 /**
  * The admin commands for backup and restore: `snapshot` downloads a snapshot, and `restore` replaces all data with one.
- *
- *     curl -H 'Authorization: digest root:secret' localhost:8080/commands/snapshot -o payout.snapshot
- *     curl -H 'Authorization: digest root:secret' localhost:8080/commands/restore --data-binary @payout.snapshot
+ * site/operations/backups.md shows how to call them.
  *
  * A backup comes without a transaction log, so it cannot be fuzzy: it holds exactly the state at `last_zxid` (chapter
  * 32).

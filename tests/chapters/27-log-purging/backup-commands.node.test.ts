@@ -1,5 +1,5 @@
 /** Runs the manual's backup, restore and crontab commands verbatim against real servers. */
-import { readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { Perms } from '#06-network-protocol/znode/acls.js';
@@ -24,12 +24,13 @@ beforeEach(() => {
  * Runs the shell block that follows `words` in the manual, with `/data` and `/backup` replaced by test directories.
  * @throws {Error} (as a rejection) if a command fails
  */
-async function runManualCommands(words: string, dataDir: string): Promise<string> {
+async function runManualCommands(words: string, dataDir: string, adminPort = ''): Promise<string> {
   const dirs: Record<string, string> = { data: dataDir, backup: join(dir, 'backup') };
   const program = [process.execPath, ...programArguments()].map((part) => `'${part}'`).join(' ');
   const script = TEXT.fenceAfter(words, 'bash')
     .join('\n')
     .replace(/(?<= )\/(data|backup)\b/g, (_, name: string) => dirs[name] ?? '')
+    .replaceAll('localhost:8080', `127.0.0.1:${adminPort}`)
     .replaceAll('npx zoowalk', program);
   const { exitCode, stdout, stderr } = await runProgram('sh', ['-e', '-c', script]);
   if (exitCode !== 0) throw new Error(`${script}\nexited with ${exitCode}: ${stderr}`);
@@ -114,6 +115,25 @@ test("an ensemble restored from one member's backup has every write acknowledged
   await Promise.all(zoo.members.map((member) => member.restart()));
   await zoo.leader();
   for (const { connectString } of zoo.members) await expectBatchesFrom(connectString, batches);
+});
+
+test('a download that is refused, or answered by a server that is not serving, keeps the last backup', async () => {
+  const admin = { 'admin.serverPort': String(await freePort()), 'admin.serverAddress': '127.0.0.1' };
+  const download = (): Promise<string> => runManualCommands('Download a snapshot', dir, admin['admin.serverPort']);
+  const backup = join(dir, 'backup', 'payout.snapshot');
+  mkdirSync(join(dir, 'backup'));
+  {
+    await using _server = await startZoowalkProcess({ config: { ...admin, 'snapshot.compression.method': 'gz' } });
+    await download();
+    await expect(download()).rejects.toThrow('429');
+  }
+  const saved = readFileSync(backup);
+  expect(saved.subarray(0, 2)).toEqual(Buffer.from([0x1f, 0x8b]));
+  await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, ...admin });
+  const lone = await zoo.startZoowalk(1);
+  await expect(download()).rejects.toThrow('expected ZKSN');
+  await lone.waitForLog(/admin command snapshot .* status 200: .*not currently serving/);
+  expect(readFileSync(backup)).toEqual(saved);
 });
 
 test('an HTTP snapshot taken under concurrent writes has no partial multi and exposes no protected node', async () => {

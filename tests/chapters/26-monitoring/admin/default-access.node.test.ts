@@ -69,8 +69,9 @@ async function refusedCommands(port: number, caller: string): Promise<string[]> 
 
 test('other hosts can probe, but cannot bypass the whitelist or use an open root ACL', async () => {
   const port = await freePort();
-  const { clientPort } = await start(port, { fourLetterWordsWhitelist: ['wchc'] });
+  const { clientPort, lines } = await start(port, { fourLetterWordsWhitelist: ['wchc'] });
   expect(await refusedCommands(port, LOCAL)).toEqual(['snapshot', 'restore']);
+  expect(lines.join('')).toMatch(/WARN +admin command snapshot from 127.0.0.1 failed with status 403: The ACL of \//);
   expect(await refusedCommands(port, REMOTE)).toEqual(['dump', 'stat_reset', 'snapshot', 'restore']);
 
   using session = await openSession(clientPort);
