@@ -8,6 +8,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Disk } from '#00-introduction/world.js';
+import { REPAIR_ADVICE } from '#20-data-files/io/repair-advice.js';
 import { replaceFile } from '#runtime/atomic-file.js';
 import { isMissingFile } from '#runtime/missing-file.js';
 
@@ -36,9 +37,7 @@ export function readEpochFile(disk: Disk, path: string): bigint | null {
   const [line = ''] = text.split(/\r\n|\r|\n/);
   if (/^\d{1,19}$/.test(line)) return BigInt(line);
   const excerpt = JSON.stringify(line.slice(0, 40));
-  throw new EpochFileError(
-    `${path}: ${excerpt} is not a valid epoch; restore the file from a backup of this server's data`,
-  );
+  throw new EpochFileError(`${path}: ${excerpt} is not a valid epoch. ${REPAIR_ADVICE}`);
 }
 
 /**

@@ -59,9 +59,9 @@ export class SnapshotError extends Error {
   readonly detail: string;
   constructor(reason: SnapshotError['reason'], path: string, offsetBytes: number, detail: string) {
     super(
-      `${path}: ${detail} (offset ${offsetBytes}). This snapshot cannot be used; move it out of the data directory. ` +
-        'The server falls back to the next older snapshot and replays the logs from there, if both still exist. ' +
-        'Otherwise, an ensemble member can resync from the leader: move its version-2 directories away and restart it.',
+      `${path}: ${detail} (offset ${offsetBytes}). This snapshot is corrupt or not completely written. ` +
+        'A server falls back to the next older snapshot and replays the logs from there. Leave the file in place, and ' +
+        'run `zoowalk files check` to see whether that recovers everything.',
     );
     this.reason = reason;
     this.path = path;

@@ -394,7 +394,7 @@ describe('after a power loss', () => {
     writeFile(`${LOG_DIR}/log.5`, bytes);
     expect(numbers(fixture.recoverAfterCrash())).toEqual(upTo(4));
     expect(logNames()).toEqual(['log.1']);
-    expect(fixture.warnings[0]).toContain(`${LOG_DIR}/log.5: removing this log`);
+    expect(fixture.warnings[0]).toContain(`${LOG_DIR}/log.5: removing this empty log`);
     expectContinuesFrom(4);
   });
 

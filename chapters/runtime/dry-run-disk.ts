@@ -59,12 +59,14 @@ export class DryRunDisk extends InstantDisk implements Disk {
   }
 }
 
-class DryRunFile implements DiskFile {
+type Contents = Pick<DiskFile, 'sizeBytes' | 'read' | 'close'>;
+
+export class DryRunFile implements DiskFile {
   readonly path: string;
   /** Null for a file opened with `create`, which does not really exist. */
-  private readonly file: DiskFile | null;
+  private readonly file: Contents | null;
 
-  constructor(path: string, file: DiskFile | null) {
+  constructor(path: string, file: Contents | null) {
     this.path = path;
     this.file = file;
   }

@@ -3,6 +3,7 @@ import { ArchiveError } from '#04-serialization/binary-archive.js';
 import { TxnError } from '#06-network-protocol/transactions/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import type { ByteWindow } from '#20-data-files/io/byte-source.js';
+import { REPAIR_ADVICE } from '#20-data-files/io/repair-advice.js';
 import type { LogTail } from '#20-data-files/torn-tail.js';
 import { ENTRY_PREFIX_BYTES, type NoEntryReason } from '#20-data-files/txn-log-format.js';
 
@@ -54,7 +55,7 @@ export function corruptLogError(
     path,
     offsetBytes,
     `${path}: the log entry at offset ${offsetBytes} ${describeProblem(problem, window, offsetBytes)}${describeTail(tail)}. ` +
-      repairAdvice(path, offsetBytes),
+      REPAIR_ADVICE,
   );
 }
 
@@ -78,12 +79,4 @@ function describeTail(tail: LogTail): string {
   if (tail.kind === 'entries-follow') return `; a valid entry follows at offset ${tail.entryBytes}`;
   if (tail.kind === 'undecided') return '; too many entry candidates follow to determine whether any is valid';
   return '';
-}
-
-function repairAdvice(path: string, offsetBytes: number): string {
-  return (
-    'If this server is in an otherwise healthy ensemble, move its version-2 directories away and restart it to resync ' +
-    'from the leader. Otherwise restore a backup, or discard this entry and all later ones with ' +
-    `\`truncate -s ${offsetBytes} ${path}\`.`
-  );
 }

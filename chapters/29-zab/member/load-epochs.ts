@@ -14,6 +14,7 @@ import {
   TMP_EXTENSION,
   writeEpochFile,
 } from '#20-data-files/epoch-file.js';
+import { REPAIR_ADVICE } from '#20-data-files/io/repair-advice.js';
 import { Epochs, epochOf } from '#29-zab/epochs.js';
 
 /**
@@ -40,7 +41,7 @@ export function loadEpochs({ disk, log }: { disk: Disk; log: Log }, directory: s
     if (pendingEpoch === null || pendingEpoch < epochOf(lastZxid)) {
       throw new EpochFileError(
         `${currentPath} is ${current}, but the last zxid, 0x${hex(lastZxid)}, is from epoch ${epochOf(lastZxid)}: ` +
-          'the log and the epoch files come from different servers or backups. Start this server with an empty data directory.',
+          `the log and the epoch files come from different servers or backups. ${REPAIR_ADVICE}`,
       );
     }
     // Not `pendingEpoch`, which may be higher: this server does not have that leader's history.
@@ -51,7 +52,7 @@ export function loadEpochs({ disk, log }: { disk: Disk; log: Log }, directory: s
   if (accepted < current) {
     throw new EpochFileError(
       `${directory}/${ACCEPTED_EPOCH} is ${accepted}, but must not be less than ${CURRENT_EPOCH}, which is ${current}. ` +
-        'Start this server with an empty data directory.',
+        REPAIR_ADVICE,
     );
   }
   return new Epochs(disk, directory, { current, accepted });

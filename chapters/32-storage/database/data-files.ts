@@ -38,6 +38,8 @@ export interface RecoverySettings {
   readonly progress?: StartupProgress;
   /** Called by `DataFiles.load` for a usable snapshot. */
   readonly onSnapshotLoaded?: (snapshot: SnapshotFileName) => void;
+  /** Called when complete transactions are discarded along with a torn write. */
+  readonly onTxnsDiscarded?: () => void;
 }
 
 export const maxStoredBytes = ({ maxElementBytes }: Pick<RecoverySettings, 'maxElementBytes'>): number =>
@@ -129,7 +131,7 @@ export class DataFiles {
       if (isLastLog && reader.end.needsTruncation) {
         const { endBytes, reason } = reader.end;
         this.log.warn(`${path}: truncating a torn write after the last complete transaction, at offset ${endBytes}`);
-        if (reason === 'torn-batch') backUpTail(this.disk, this.log, file, endBytes);
+        if (reason === 'torn-batch') this.backUpTail(file, endBytes);
         file.close();
         file = this.disk.open(path, 'write');
         file.truncate(endBytes);
@@ -149,7 +151,10 @@ export class DataFiles {
     for (let last = names.pop(); last !== undefined; last = names.pop()) {
       const path = `${this.settings.logDirectory}/${last.name}`;
       if (this.isWritten(path)) return;
-      this.log.warn(`${path}: removing this log, because its header never reached the disk before a crash`);
+      this.log.warn(
+        `${path}: removing this empty log. That is normal if the server crashed or lost power while creating it. ` +
+          'Otherwise the file has lost its transactions.',
+      );
       this.disk.remove(path);
       this.disk.syncDirectory(this.settings.logDirectory);
     }
@@ -162,11 +167,26 @@ export class DataFiles {
       return reader.next() !== null || reader.end.reason !== 'no-header';
     } catch (error) {
       if (!(error instanceof TxnLogError && isFirstSectorUnwritten(file))) throw error;
-      backUpTail(this.disk, this.log, file, 0);
+      this.backUpTail(file, 0);
       return false;
     } finally {
       file.close();
     }
+  }
+
+  /** Saves a copy of the tail that is about to be truncated, because it contains complete transactions. */
+  private backUpTail(file: DiskFile, fromBytes: number): void {
+    const { disk, log } = this;
+    this.settings.onTxnsDiscarded?.();
+    const directory = file.path.slice(0, file.path.lastIndexOf('/'));
+    // Apache's server treats any file named `log.*` as a transaction log.
+    const path = `${directory}/cut-off.${file.path.slice(directory.length + 1)}.from-${fromBytes}`;
+    if (!saveTail(disk, log, path, { source: file, startBytes: fromBytes, endBytes: file.sizeBytes() })) return;
+    log.warn(
+      `saved the discarded part of the log as ${path}, because it contains complete transactions. After a power loss this is ` +
+        'expected: they were never acknowledged, and you can delete the file. Otherwise the disk has lost data: copy the file ' +
+        'elsewhere before a purge deletes it, and restore from a backup.',
+    );
   }
 
   private readerOptions(isLastLog: boolean): TxnLogOptions {
@@ -223,17 +243,4 @@ function restoreNode(tree: DataTree, path: string, nodePath: string, node: DataN
       `${path}: the snapshot is corrupt: node ${nodePath} ${problem}; the file was left in place`,
     );
   }
-}
-
-/** Saves a copy of the tail that is about to be truncated, because it contains complete transactions. */
-function backUpTail(disk: Disk, log: Log, file: DiskFile, fromBytes: number): void {
-  const directory = file.path.slice(0, file.path.lastIndexOf('/'));
-  // Apache's server treats any file named `log.*` as a transaction log.
-  const path = `${directory}/cut-off.${file.path.slice(directory.length + 1)}.from-${fromBytes}`;
-  if (!saveTail(disk, log, path, { source: file, startBytes: fromBytes, endBytes: file.sizeBytes() })) return;
-  log.warn(
-    `saved the discarded part of the log as ${path}, because it contains complete transactions. After a power loss this is ` +
-      'expected: they were never acknowledged, and you can delete the file. Otherwise the disk has lost data: copy the file ' +
-      'elsewhere before a purge deletes it, and restore from a backup.',
-  );
 }

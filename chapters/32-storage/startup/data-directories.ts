@@ -42,6 +42,10 @@ export function prepareDirectories(disk: Disk, directories: DataDirectories, log
   finishReplacement(disk, log, directories);
 }
 
+/** The names of the files in both directories. */
+export const listDataFiles = (disk: Disk, { snapshotDirectory, logDirectory }: DataDirectories): string[] =>
+  [...new Set([snapshotDirectory, logDirectory])].flatMap((directory) => disk.list(directory));
+
 /**
  * Rejects logs in the snapshot directory and vice versa. This happens when `dataLogDir` is changed for existing data,
  * and starting without the old logs would lose their transactions.

@@ -17,9 +17,10 @@ import { recoverData } from '#32-storage/database/recover-data.js';
 import { Database } from '#32-storage/database.js';
 import type { RecoveryResult } from '#32-storage/recovery.js';
 import { assignFirstZxid, isCopiedBackup } from '#32-storage/restore/copied-backup.js';
-import { ensureDirectory, prepareDirectories } from '#32-storage/startup/data-directories.js';
+import { ensureDirectory, listDataFiles, prepareDirectories } from '#32-storage/startup/data-directories.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import { makeDurable } from '#32-storage/startup/make-durable.js';
+import { findSignsOfLoss } from '#32-storage/startup/signs-of-loss.js';
 import { startAutopurge } from '#32-storage/startup/start-autopurge.js';
 import { StartupProgress } from '#32-storage/startup/startup-progress.js';
 
@@ -54,8 +55,15 @@ async function loadDatabase(
   const { disk, log } = world;
   const startMs = world.clock.monotonicMs();
   const progress = new StartupProgress(world.clock, log);
-  const recovered = recoverData(disk, log, { ...settings, progress });
+  const names = listDataFiles(disk, settings);
+  let hasDiscardedTxns = false;
+  const onTxnsDiscarded = (): void => {
+    hasDiscardedTxns = true;
+  };
+  const recovered = recoverData(disk, log, { ...settings, progress, onTxnsDiscarded });
   progress.finish(`${recovered.tree.nodeCount} nodes and ${recovered.replayed} transactions after the snapshot`);
+  const signsOfLoss = findSignsOfLoss(names, listDataFiles(disk, settings), recovered);
+  for (const sign of signsOfLoss) log.warn(sign);
   // Votes, replies and the next snapshot rely on what has been read.
   await makeDurable(disk, settings);
   if (mayLackLog(recovered)) lockNodesWithLostAcl(recovered.tree, log);
@@ -63,7 +71,8 @@ async function loadDatabase(
   const { logs, snapshots } = new DataFiles(disk, log, settings);
   const { isNew, isComplete } = recovered;
   const isLogTailMissing = !isComplete && !isCopiedBackup({ logs, snapshots });
-  const database = new Database(world, settings, recovered, { isNew, isComplete, isLogTailMissing }, autopurge);
+  const findings = { isNew, isComplete, isLogTailMissing, hasSignsOfLoss: hasDiscardedTxns || signsOfLoss.length > 0 };
+  const database = new Database(world, settings, recovered, findings, autopurge);
   database.snapshotter.onRecovered(recovered.snapshot, logs);
   database.divergence.mismatches = recovered.digestMismatches;
   database.stats.onLoaded(startMs, recovered);

@@ -1,4 +1,5 @@
 /** The errors that stop recovery, each with advice for the operator. */
+import { REPAIR_ADVICE } from '#20-data-files/io/repair-advice.js';
 import type { DataDirectories } from '#32-storage/history/truncate-log.js';
 
 /** The data on disk cannot be used as it is. The message explains what to do. */
@@ -6,15 +7,12 @@ export class RecoveryError extends Error {
   override readonly name = 'RecoveryError';
 }
 
-const RECOVERY_ADVICE =
-  'Restore the missing files or a backup. If this server belongs to an otherwise healthy ensemble, you can instead move its ' +
-  'version-2 directories aside and restart it to sync from the leader. To accept the data loss, run `zoowalk files repair`, ' +
-  'which builds a new data directory from what remains.';
+const RECOVERY_ADVICE = `Put the missing files back if you have them. ${REPAIR_ADVICE}`;
 
 export const noSnapshotError = ({ snapshotDirectory, logDirectory }: DataDirectories): RecoveryError =>
   new RecoveryError(
     `${logDirectory}: found a transaction log but no snapshot in ${snapshotDirectory}, so the data from before the log is missing. ` +
-      'Restore the snapshot, or set snapshot.trust.empty=true if this server never had one.',
+      `Set snapshot.trust.empty=true only if this server never had a snapshot. ${RECOVERY_ADVICE}`,
   );
 
 export const noValidSnapshotError = ({ snapshotDirectory }: DataDirectories, count: number): RecoveryError =>

@@ -6,4 +6,6 @@ export interface StartupFindings {
   readonly isComplete: boolean;
   /** The data is incomplete, and not because an operator has copied in a snapshot without its log. */
   readonly isLogTailMissing: boolean;
+  /** Recovery has discarded complete transactions, or other files show that it lacks some. A warning says which. */
+  readonly hasSignsOfLoss: boolean;
 }

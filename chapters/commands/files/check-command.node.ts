@@ -1,87 +1,124 @@
-/** `zoowalk files check`: runs the server's startup recovery as a dry run, without writing to disk. */
+/** `zoowalk files check`: opens the database as a starting server does, on a disk that discards all writes. */
 
+import { readFileSync, statSync } from 'node:fs';
 import { Command } from 'commander';
 import type { Log } from '#00-introduction/world.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
+import { decodeConfigFile, readConfigEntries, readSettings } from '#07-standalone-startup/config/config-entries.js';
+import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import {
+  type JvmProperties,
+  readJvmProperties,
+  SERVER_FLAG_VARIABLES,
+} from '#07-standalone-startup/config/jvm-flags.js';
+import { maxElementBytes, NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
+import { SERVER_SETTINGS, withDefaults } from '#07-standalone-startup/config/server-settings.js';
+import { readMemberId } from '#08-cluster-startup/config/configuration.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
-import { EpochFileError } from '#20-data-files/epoch-file.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
-import { DataFiles, type RecoverySettings } from '#32-storage/database/data-files.js';
-import { recover } from '#32-storage/recovery.js';
-import { isCopiedBackup } from '#32-storage/restore/copied-backup.js';
-import { prepareDirectories } from '#32-storage/startup/data-directories.js';
+import type { Database } from '#32-storage/database.js';
+import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import { disabledTtlError } from '#32-storage/startup/disabled-ttl.js';
+import { openDatabase } from '#32-storage/startup/open-database.js';
 import { incompleteFuzzySnapshotError } from '#32-storage/startup/recovery-error.js';
 import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#commands/files/command-context.node.js';
+import { FrozenDisk } from '#commands/files/frozen-disk.node.js';
+import { loadJvmProperties } from '#commands/jvm-environment.node.js';
+import { parentDirectory } from '#runtime/disk-path.js';
 import { DryRunDisk } from '#runtime/dry-run-disk.js';
-import { RealDisk } from '#runtime/node/real-disk.node.js';
+import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
+import { realWorld } from '#runtime/node/real-world.node.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 
-/** Permissive settings that can read the files of any server. */
-const TOOL_SETTINGS = { extendedTypes: true, digest: true, maxElementBytes: 0 };
-
-export const checkCommand = ({
-  action,
-  directoriesOf,
-  trustsEmptySnapshot,
-  isStandalone,
-  terminal,
-}: CommandContext): Command =>
+export const checkCommand = ({ action, directoriesOf, terminal }: CommandContext): Command =>
   new Command('check')
-    .description('dry-run startup recovery: report what it would load and how it would handle corruption')
+    .description('dry-run a server startup; exits with 1 if it would fail, or if the files show that data is missing')
     .argument('<data>', 'a zoo.cfg file, or the dataDir directory')
     .argument('[logs]', 'the dataLogDir directory, if it differs from dataDir')
     .option('--json', 'print one JSON object per warning, and one for the result')
     .action(
-      action((data: string, logs: string | undefined, { json = false }: { readonly json?: boolean }) => {
-        const settings = {
-          ...TOOL_SETTINGS,
-          ...directoriesOf(data, logs),
-          trustEmptySnapshot: trustsEmptySnapshot(data),
-        };
-        const lastZxid = check(settings, json, terminal);
-        if (!isStandalone(data)) checkEpochs(settings.snapshotDirectory, lastZxid);
-      }),
+      action((data: string, logs: string | undefined, { json = false }: { readonly json?: boolean }) =>
+        check(data, directoriesOf(data, logs), json, terminal),
+      ),
     );
 
-/** @returns the last zxid that startup would recover */
-function check(settings: RecoverySettings, json: boolean, terminal: Terminal): Zxid {
-  const realDisk = new RealDisk();
-  const disk = new DryRunDisk(realDisk);
+async function check(data: string, directories: DataDirectories, json: boolean, terminal: Terminal): Promise<void> {
+  const { snapshotDirectory, logDirectory } = directories;
+  const isConfigFile = statSync(data).isFile();
+  const config = withDefaults({
+    // A directory does not say how its server is configured.
+    ...(isConfigFile ? readDataSettings(data) : { extendedTypesEnabled: true }),
+    dataDir: parentDirectory(snapshotDirectory),
+    dataLogDir: parentDirectory(logDirectory),
+    clientPort: NO_PORT,
+  });
+  using frozen = new FrozenDisk(directories);
   const warn = (warning: string): void => terminal.out(json ? JSON.stringify({ warning }) : warning);
-  const log: Log = { info: warn, warn, error: warn };
-  prepareDirectories(disk, settings);
-  const { tree, replayed, isNew, isComplete, digestMismatches } = recover(disk, log, settings);
-  if (isNew) throw new FilesError(`${settings.snapshotDirectory} contains neither a snapshot nor a transaction log`);
-  warnIfNoLog(realDisk, settings, terminal);
-  const [nodes, lastZxid] = [tree.nodeCount, formatHex(tree.lastProcessedZxid)];
-  terminal.out(
-    json
-      ? JSON.stringify({ nodes, lastZxid, transactions: replayed, isWhole: isComplete, digestMismatches })
-      : `Startup would recover ${nodes} nodes at zxid ${lastZxid}; ${replayed} transactions replayed from the log.`,
-  );
-  if (!isComplete && isCopiedBackup(new DataFiles(disk, log, settings))) {
+  const log: Log = { info: terminal.error, warn, error: warn };
+  const world = { ...realWorld({ log }), disk: new DryRunDisk(frozen) };
+  const database = await openDatabase(world, { ...config, maxElementBytes: maxElementBytes(config) });
+  await database.close();
+  if (database.atStartup.isNew)
+    throw new FilesError(`${snapshotDirectory} contains neither a snapshot nor a transaction log`);
+  warnIfNoLog(frozen, directories, terminal);
+  terminal.out(formatResult(database, json));
+  rejectUnusableData(database);
+  if (!(isConfigFile && isStandalone(data)))
+    loadEpochs({ ...world, log: SILENT_LOG }, snapshotDirectory, database.lastAppendedZxid);
+}
+
+function formatResult({ tree, stats, atStartup, divergence }: Database, json: boolean): string {
+  const [nodes, lastZxid, transactions] = [tree.nodeCount, formatHex(tree.lastProcessedZxid), stats.replayedTxns.sum];
+  const digestMismatches = divergence.mismatches;
+  return json
+    ? JSON.stringify({ nodes, lastZxid, transactions, isWhole: atStartup.isComplete, digestMismatches })
+    : `Startup would recover ${nodes} nodes at zxid ${lastZxid}; ${transactions} transactions replayed from the log.`;
+}
+
+/** @throws {FilesError | RecoveryError} if a server would not serve this data, or only with a warning that some is lost */
+function rejectUnusableData(database: Database): void {
+  const { isLogTailMissing, isComplete, hasSignsOfLoss } = database.atStartup;
+  if (isLogTailMissing) {
+    throw new FilesError(
+      `Only an ensemble member can start from these files, and it must sync the rest from its leader. ${incompleteFuzzySnapshotError(database.settings).message}`,
+    );
+  }
+  const ttlError = disabledTtlError(database);
+  if (ttlError) throw ttlError;
+  if (!isComplete) {
     throw new FilesError(
       'A server would start, but the snapshot is newer than its name and lacks its log. It is consistent only if it is a renamed point-in-time backup.',
     );
   }
-  if (!isComplete) {
-    throw new FilesError(
-      `Only an ensemble member can start from these files, and it must sync the rest from its leader. ${incompleteFuzzySnapshotError(settings).message}`,
-    );
-  }
-  if (digestMismatches > 0)
+  if (database.divergence.mismatches > 0)
     throw new FilesError('Digest mismatch: the recovered tree differs from the original. See the warnings above.');
-  return tree.lastProcessedZxid;
+  if (hasSignsOfLoss)
+    throw new FilesError('A server would start, but without some transactions. See the warnings above.');
 }
 
-function checkEpochs(directory: string, lastZxid: Zxid): void {
+// ------------------------------------------------------------------------------------------------------ zoo.cfg
+
+/** Reads only the settings that decide whether data is accepted. The rest may be meant for another implementation. */
+function readDataSettings(configFile: string): Partial<ServerConfig> {
+  const file = { name: configFile, text: decodeConfigFile(readFileSync(configFile)) };
+  const entries = readConfigEntries({ file, jvmProperties: jvmPropertiesOf(configFile) });
+  const { trustEmptySnapshot, extendedTypesEnabled } = SERVER_SETTINGS;
+  return readSettings({ trustEmptySnapshot, extendedTypesEnabled }, entries).values;
+}
+
+function jvmPropertiesOf(configFile: string): JvmProperties {
   try {
-    loadEpochs({ disk: new DryRunDisk(new RealDisk()), log: SILENT_LOG }, directory, lastZxid);
+    return loadJvmProperties({ environment: process.env, configFile, overridden: [], program: 'files' }, { warn() {} });
   } catch (error) {
-    if (!(error instanceof EpochFileError)) throw error;
-    throw new FilesError(
-      `An ensemble member would refuse to start: ${error.message}\n` +
-        'To keep this data instead, `zoowalk files repair` writes a copy with consistent epoch files.',
-    );
+    // A security setting that a script fails to compute has no bearing on the data files.
+    if (error instanceof ConfigError) return readJvmProperties(process.env, SERVER_FLAG_VARIABLES);
+    throw error;
   }
+}
+
+/** @throws {ConfigError | DiskError} if a server would refuse the server list or `myid` */
+function isStandalone(configFile: string): boolean {
+  const file = { name: configFile, text: decodeConfigFile(readFileSync(configFile)) };
+  // The server may get this setting on its command line.
+  const properties = { 'multiAddress.enabled': 'true' };
+  return readMemberId({ file, properties }, { disk: new RealDisk(), absolutePath }) === null;
 }

@@ -21,13 +21,6 @@ export interface CommandContext {
    * @throws {ConfigError | DiskError}
    */
   directoriesOf(data: string, logs: string | undefined): DataDirectories;
-  /** Whether `data` is a zoo.cfg that sets `snapshot.trust.empty`, which lets a server start without a snapshot. */
-  trustsEmptySnapshot(data: string): boolean;
-  /**
-   * Whether `data` is the zoo.cfg of a standalone server. A directory does not say which kind of server uses it.
-   * @throws {ConfigError | DiskError} if a server would refuse the server list or `myid`
-   */
-  isStandalone(data: string): boolean;
   /**
    * Wraps `run` as a commander action that reports the exit code when `run` finishes.
    * @param run returns false for a failure that it has already reported
@@ -53,16 +46,20 @@ export function warnIfNoLog(disk: Disk, { logDirectory }: DataDirectories, termi
   );
 }
 
+let isStdoutClosed = false;
+
 /** Blocks for back-pressure. `console.log` would buffer for a slow reader, possibly the dump of an entire large log. */
 function printSync(line: string): void {
+  if (isStdoutClosed) return;
   const bytes = Buffer.from(`${line}\n`);
   for (let written = 0; written < bytes.length; ) {
     try {
       written += writeSync(1, bytes, written);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      // The reader closed the pipe early, as `head` does.
-      if (code === 'EPIPE') process.exit(0);
+      // The reader closed the pipe early, as `head` does. The command continues, because its exit code still matters.
+      isStdoutClosed = code === 'EPIPE';
+      if (isStdoutClosed) return;
       if (code !== 'EAGAIN') throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
     }

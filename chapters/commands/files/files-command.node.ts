@@ -7,18 +7,10 @@
  *     zoowalk files check /data
  */
 
-import { readFileSync, statSync } from 'node:fs';
 import { Command } from 'commander';
 import { DiskError } from '#00-introduction/world.js';
-import { decodeConfigFile, readConfigEntries, readSettings } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import {
-  type JvmProperties,
-  readJvmProperties,
-  SERVER_FLAG_VARIABLES,
-} from '#07-standalone-startup/config/jvm-flags.js';
-import { SERVER_SETTINGS } from '#07-standalone-startup/config/server-settings.js';
-import { readMemberId } from '#08-cluster-startup/config/configuration.js';
+import { EpochFileError } from '#20-data-files/epoch-file.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
@@ -34,8 +26,7 @@ import {
 import { logCommand } from '#commands/files/log-command.node.js';
 import { repairCommand } from '#commands/files/repair-command.node.js';
 import { compareCommand, snapshotCommand, summaryCommand } from '#commands/files/snapshot-commands.node.js';
-import { loadJvmProperties } from '#commands/jvm-environment.node.js';
-import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
+import { RealDisk } from '#runtime/node/real-disk.node.js';
 
 const SUBCOMMANDS = [logCommand, snapshotCommand, summaryCommand, compareCommand, checkCommand, repairCommand];
 
@@ -44,8 +35,6 @@ export function filesCommand(exit: (code: number) => void, terminal: Terminal = 
   const context: CommandContext = {
     terminal,
     directoriesOf: (data, logs) => resolveDataDirectories(new RealDisk(), data, logs),
-    trustsEmptySnapshot,
-    isStandalone,
     action:
       (run) =>
       async (...args) =>
@@ -58,32 +47,6 @@ export function filesCommand(exit: (code: number) => void, terminal: Terminal = 
     );
   for (const subcommand of SUBCOMMANDS) files.addCommand(subcommand(context));
   return files;
-}
-
-function trustsEmptySnapshot(data: string): boolean {
-  if (!statSync(data).isFile()) return false;
-  const file = { name: data, text: decodeConfigFile(readFileSync(data)) };
-  const entries = readConfigEntries({ file, jvmProperties: jvmPropertiesOf(data) });
-  const { trustEmptySnapshot } = SERVER_SETTINGS;
-  return readSettings({ trustEmptySnapshot }, entries).values.trustEmptySnapshot ?? false;
-}
-
-function jvmPropertiesOf(configFile: string): JvmProperties {
-  try {
-    return loadJvmProperties({ environment: process.env, configFile, overridden: [], program: 'files' }, { warn() {} });
-  } catch (error) {
-    // A security setting that a script fails to compute has no bearing on the data files.
-    if (error instanceof ConfigError) return readJvmProperties(process.env, SERVER_FLAG_VARIABLES);
-    throw error;
-  }
-}
-
-function isStandalone(data: string): boolean {
-  if (!statSync(data).isFile()) return false;
-  const file = { name: data, text: decodeConfigFile(readFileSync(data)) };
-  // The server may get this setting on its command line.
-  const properties = { 'multiAddress.enabled': 'true' };
-  return readMemberId({ file, properties }, { disk: new RealDisk(), absolutePath }) === null;
 }
 
 async function runForExitCode(
@@ -99,4 +62,4 @@ async function runForExitCode(
   }
 }
 
-const EXPECTED_ERRORS = [FilesError, ConfigError, DiskError, SnapshotError, TxnLogError, RecoveryError];
+const EXPECTED_ERRORS = [FilesError, ConfigError, DiskError, SnapshotError, TxnLogError, RecoveryError, EpochFileError];

@@ -7,8 +7,9 @@ import { Command, InvalidArgumentError } from 'commander';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { dumpLog } from '#20-data-files/dump/dump-log.js';
 import { formatHex, formatIsoTime } from '#20-data-files/dump/format-record.js';
+import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { type CommandContext, FilesError, type Terminal } from '#commands/files/command-context.node.js';
-import { withSource } from '#commands/files/file-source.node.js';
+import { withLog } from '#commands/files/file-source.node.js';
 import { apacheLogLines } from '#commands/files/format/apache-log-format.js';
 import { logJsonLines } from '#commands/files/format/json-lines.js';
 import { describeUnreadTail, type RawLogEntry, readRawEntries } from '#commands/files/repair/raw-log-entries.js';
@@ -50,12 +51,15 @@ async function runLogCommand(file: string, options: LogOptions, terminal: Termin
   const { json, dump, chop, recover, zxid: last } = options;
   if (chop) {
     if (last === undefined) throw new FilesError('-c requires -z <zxid>, the last transaction to keep');
-    const entries = writeRepairedLog(file, `.chopped${last}`, (entry) => (entry.zxid <= last ? 'copy' : 'truncate'));
+    const endBytes = withLog(file, (source) => findChopOffset(source, last));
+    const entries = writeRepairedLog(file, `.chopped${last}`, (entry) =>
+      entry.startBytes < endBytes ? 'copy' : 'truncate',
+    );
     terminal.out(`wrote ${file}.chopped${last}: ${entries} transactions`);
   } else if (recover) {
     await recoverLog(file, options, terminal);
   } else if (dump) {
-    withSource(file, (source) => {
+    withLog(file, (source) => {
       const lines = apacheLogLines(source, formatJavaShortDate);
       for (let line = lines.next(); ; line = lines.next()) {
         if (!line.done) terminal.out(line.value);
@@ -64,16 +68,34 @@ async function runLogCommand(file: string, options: LogOptions, terminal: Termin
       }
     });
   } else {
-    withSource(file, (source) => {
+    withLog(file, (source) => {
       const lines = json ? logJsonLines(source) : dumpLog(source, formatIsoTime);
       for (const line of lines) terminal.out(line);
     });
   }
 }
 
+/**
+ * @returns the end offset of the transaction `last`
+ * @throws {FilesError} unless the log has that transaction, and is intact up to there
+ */
+function findChopOffset(source: ByteSource, last: Zxid): number {
+  let reached: Zxid | null = null;
+  for (const { zxid: id, endBytes, hasValidChecksum } of readRawEntries(source)) {
+    if (!hasValidChecksum || id > last) break;
+    if (id === last) return endBytes;
+    reached = id;
+  }
+  const progress = reached === null ? 'be empty' : `end at ${formatHex(reached)}`;
+  throw new FilesError(
+    `Nothing was written: the copy would ${progress}, because ${source.path} has no transaction ${formatHex(last)} or is ` +
+      'corrupt before it. `zoowalk files log` lists its transactions. A hexadecimal zxid needs the prefix 0x.',
+  );
+}
+
 async function recoverLog(file: string, { verbose, yes }: LogOptions, terminal: Terminal): Promise<void> {
   const corruptEntries: { readonly at: number; readonly line: string }[] = [];
-  const unreadTail = withSource(file, (source) => {
+  const unreadTail = withLog(file, (source) => {
     let last: Pick<RawLogEntry, 'endBytes' | 'zxid'> | null = null;
     for (const { startBytes, endBytes, zxid: id, hasValidChecksum } of readRawEntries(source)) {
       const line = `@${startBytes}  ${formatHex(id)}`;
@@ -116,9 +138,9 @@ function writeRepairedLog(
 ): number {
   const disk = new RealDisk();
   const path = absolutePath(file) + suffix;
-  if (disk.exists(path)) throw new FilesError(`${path} already exists; remove it first`);
+  if (disk.exists(path)) throw new FilesError(`${path} already exists; move it away first`);
   let entryCount = -1; // The first chunk is the file header.
-  withSource(file, (source) => {
+  withLog(file, (source) => {
     const copy = disk.open(path, 'create');
     try {
       let at = 0;

@@ -10,10 +10,11 @@ import { MEMBERSHIP_FILE } from '#25-production-ensemble/reconfig/membership-fil
 import type { DataDirectories } from '#32-storage/history/truncate-log.js';
 import { rejectMisplacedFiles } from '#32-storage/startup/data-directories.js';
 import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#commands/files/command-context.node.js';
+import { FrozenDisk } from '#commands/files/frozen-disk.node.js';
 import { planRecovery } from '#commands/files/repair/recovery-plan.js';
 import { isVerified, reportLines, toJsonReport } from '#commands/files/repair/recovery-report.js';
 import { writeRecoveredData } from '#commands/files/repair/recovery-writer.js';
-import { absolutePath, RealDisk } from '#runtime/node/real-disk.node.js';
+import { absolutePath } from '#runtime/node/real-disk.node.js';
 
 interface RepairOptions {
   readonly into?: string;
@@ -46,7 +47,7 @@ export const repairCommand = ({ action, directoriesOf, terminal }: CommandContex
 /** @returns true only if it is certain that nothing is missing */
 async function runRepairCommand(from: DataDirectories, options: RepairOptions, terminal: Terminal): Promise<boolean> {
   const { into, intoLogs, pastDamage = false, dryRun = false, json } = options;
-  const disk = new RealDisk();
+  using disk = new FrozenDisk(from);
   rejectMisplacedFiles(disk, from);
   const target = dryRun ? null : resolveTargetDirectories(disk, into, intoLogs);
   warnIfNoLog(disk, from, terminal);

@@ -17,9 +17,12 @@ import {
   purge,
 } from '#27-log-purging/purge.js';
 import { purgeDiscarded } from '#32-storage/discarded/purge-discarded.js';
+import { rejectMisplacedFiles } from '#32-storage/startup/data-directories.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { resolveDataDirectories } from '#commands/data-directories.node.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { withFile } from '#runtime/with-file.js';
 
 const DEFAULT_DATA_DIR = 'zoowalk-data';
 
@@ -68,6 +71,7 @@ async function runPurge(data: string, logs: string | undefined, { retain, dryRun
   const world = realWorld();
   try {
     const directories = resolveDataDirectories(world.disk, data, logs);
+    rejectMisplacedFiles(world.disk, directories);
     const dirs = new DataDirs(world, directories);
     const discarded = await purgeDiscarded(world, directories, retain, { isDryRun: dryRun === true });
     if (dryRun) {
@@ -78,11 +82,16 @@ async function runPurge(data: string, logs: string | undefined, { retain, dryRun
     } else {
       const removed = discarded.concat((await purge(dirs, retain)).map(({ name }) => name));
       for (const name of removed) process.stdout.write(`removed ${name}\n`);
-      if (removed.length === 0) process.stdout.write('Nothing to remove. Run with --dry-run to see why.\n');
+      if (removed.length === 0) {
+        // An unreadable snapshot counts as invalid, so a job that runs as the wrong user would never remove anything.
+        for (const { name } of dirs.snapshots.slice(0, retain))
+          withFile(world.disk, `${directories.snapshotDirectory}/${name}`, (file) => file.read(new Uint8Array(1), 0));
+        process.stdout.write('Nothing to remove. Run with --dry-run to see why.\n');
+      }
     }
     return ExitCode.success;
   } catch (error) {
-    if (!(error instanceof ConfigError) && !(error instanceof DiskError)) throw error;
+    if (!(error instanceof ConfigError || error instanceof DiskError || error instanceof RecoveryError)) throw error;
     process.stderr.write(`${error.message}\n`);
     return error instanceof ConfigError ? ExitCode.invalidInvocation : ExitCode.unableToAccessDataDir;
   }

@@ -14,6 +14,7 @@ import { hex, NO_ZXID } from '#06-network-protocol/ids.js';
 import { readTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import { adler32 } from '#20-data-files/io/adler32.js';
 import { type ByteSource, ByteWindow } from '#20-data-files/io/byte-source.js';
+import { REPAIR_ADVICE } from '#20-data-files/io/repair-advice.js';
 import { corruptLogError, TxnLogError, toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';
 import { classifyTail, hasUnwrittenSector, type LogTail } from '#20-data-files/torn-tail.js';
 import {
@@ -223,8 +224,7 @@ export class TxnLogReader implements Iterable<TxnLogEntry> {
       'not-a-log',
       path,
       0,
-      `${path} is not a transaction log: it ${problem}. If no server wrote it, move it out of the directory. If it is the ` +
-        'newest log and the machine lost power while it was being created, it is safe to delete.',
+      `${path} is not a transaction log: it ${problem}. If no server wrote it, move it out of the directory. ${REPAIR_ADVICE}`,
     );
   }
 

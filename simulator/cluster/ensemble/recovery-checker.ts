@@ -6,6 +6,7 @@
  * - `recovery-keeps-acknowledged-writes`.
  * - `only-a-damaged-disk-prevents-recovery`: one with a rotten byte, or a torn write that looks like one, because a
  *   later entry of its batch has survived.
+ * - `only-a-damaged-disk-shows-signs-of-loss`: a crash alone does not make the server warn of missing transactions.
  */
 import { DataTree } from '#01-data-model/data-tree.js';
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
@@ -16,8 +17,9 @@ import { type ResolvedSettings, resolveSettings } from '#32-storage/database/dat
 import { recoverData } from '#32-storage/database/recover-data.js';
 import type { Database } from '#32-storage/database.js';
 import type { RecoveryResult } from '#32-storage/recovery.js';
-import { ensureDirectory, prepareDirectories } from '#32-storage/startup/data-directories.js';
+import { ensureDirectory, listDataFiles, prepareDirectories } from '#32-storage/startup/data-directories.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { findSignsOfLoss } from '#32-storage/startup/signs-of-loss.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import type { ReportViolation } from '#simulator/checkers/zab-checker.js';
@@ -89,8 +91,13 @@ export class RecoveryChecker {
       if (isKilledFirst) this.interruptRecovery();
       scratch.crash();
       scratch.restart();
-      const recovered = this.recover();
+      const { recovered, signsOfLoss } = this.recover();
       this.check(recovered, when);
+      if (signsOfLoss.length > 0 && !wasRotten && scratch.disk.rottenFiles.length === 0)
+        this.fail(
+          'only-a-damaged-disk-shows-signs-of-loss',
+          `after ${when}, server ${member.id} warns that ${signsOfLoss[0]}`,
+        );
       if (recovered.digestMismatches > 0)
         this.fail('recovery-gives-a-real-tree', `after ${when}, server ${member.id} replays to a wrong digest`);
     } catch (error) {
@@ -117,12 +124,14 @@ export class RecoveryChecker {
   }
 
   /** The blocking part of `openDatabase`. */
-  private recover(): RecoveryResult {
+  private recover(): { readonly recovered: RecoveryResult; readonly signsOfLoss: readonly string[] } {
     const { settings } = this;
     const { disk } = this.scratch.world;
     for (const directory of [settings.snapshotDirectory, settings.logDirectory]) ensureDirectory(disk, directory, true);
     prepareDirectories(disk, settings);
-    return recoverData(disk, SILENT_LOG, settings);
+    const names = listDataFiles(disk, settings);
+    const recovered = recoverData(disk, SILENT_LOG, settings);
+    return { recovered, signsOfLoss: findSignsOfLoss(names, listDataFiles(disk, settings), recovered) };
   }
 
   /** @returns the history that the data belongs to */

@@ -152,7 +152,7 @@ describe('reading a log', () => {
     );
     const actual = adler32(overwritten(log, at, 0xee), start + 12, bytes.length - 1);
     expect(error.message).toContain(`computed 0x${actual.toString(16)}`);
-    expect(error.message).toContain(`truncate -s ${start} ${PATH}`);
+    expect(error.message).toContain('run `zoowalk files repair`');
     proves('TL-04');
   });
 

@@ -37,7 +37,7 @@ export function* scanLog(source: ByteSource): Generator<LogRegion, void> {
   }
 }
 
-function hasHeader(source: ByteSource): boolean {
+export function hasHeader(source: ByteSource): boolean {
   const expected = txnLogHeader();
   const actual = new Uint8Array(expected.length);
   return source.read(actual, 0) === actual.length && expected.equals(actual);

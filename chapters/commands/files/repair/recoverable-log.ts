@@ -73,8 +73,9 @@ export class RecoverableLog {
   /** Scans the next log. Logs must be added oldest first. */
   add(source: ByteSource): void {
     const { path } = source;
-    let isMidFile = false;
+    let [isMidFile, isEmpty] = [false, true];
     for (const region of scanLog(source)) {
+      isEmpty = false;
       if (region.kind === 'corruption') {
         const { startBytes, endBytes } = region;
         isMidFile = endBytes !== null;
@@ -88,6 +89,7 @@ export class RecoverableLog {
       this.corruption = null;
       isMidFile = false;
     }
+    if (isEmpty) this.corruption ??= `${path} is empty`;
   }
 
   /**
@@ -95,8 +97,10 @@ export class RecoverableLog {
    * @param reason a description of the evidence
    */
   expectThrough(last: Zxid, reason: string): void {
-    if (last <= this.lastZxid || isEpochStart(last)) return;
-    this.missing.push({ from: zxid(this.lastZxid + 1n), to: last, reason });
+    const reported = this.missing.at(-1)?.to ?? this.lastZxid;
+    const known = reported > this.lastZxid ? reported : this.lastZxid;
+    if (last <= known || isEpochStart(last)) return;
+    this.missing.push({ from: zxid(known + 1n), to: last, reason });
   }
 
   /**

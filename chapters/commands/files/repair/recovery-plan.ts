@@ -25,13 +25,18 @@ import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { type DataDirectories, REPLACEMENT_PREFIX } from '#32-storage/history/truncate-log.js';
+import { listDataFiles } from '#32-storage/startup/data-directories.js';
+import { signsInNames } from '#32-storage/startup/signs-of-loss.js';
 import { findReadableNodes } from '#commands/files/repair/corrupt-snapshot.js';
 import { type EpochChange, verifyEpochChanges } from '#commands/files/repair/epoch-changes.js';
 import { type EpochPlan, planEpochFiles } from '#commands/files/repair/epoch-files.js';
+import { hasHeader } from '#commands/files/repair/log-scanner.js';
 import { type PartialTree, readPartialTree } from '#commands/files/repair/partial-tree.js';
 import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { isEpochStart, RecoverableLog } from '#commands/files/repair/recoverable-log.js';
 import { zeroFillReadErrors } from '#commands/files/repair/zero-fill-source.js';
+import { printable } from '#runtime/printable.js';
+import { withFile } from '#runtime/with-file.js';
 
 export interface SkippedFile {
   readonly path: string;
@@ -76,35 +81,47 @@ export interface PlanOptions {
 export function planRecovery(disk: Disk, directories: DataDirectories, { pastDamage }: PlanOptions): RecoveryPlan {
   const { snapshotDirectory, logDirectory } = directories;
   const skipped = findUnknownFiles(disk, new Set([snapshotDirectory, logDirectory]));
-  const names = disk.list(snapshotDirectory);
-  const snapshots = [...names.flatMap((name) => parseReplacementName(name) ?? []), ...sortSnapshotNames(names)];
   const corruptSnapshots: SnapshotFileName[] = [];
-  let found: { readonly base: BaseState; readonly latestZxid: Zxid } | null = null;
-  for (const file of snapshots) {
-    const path = `${snapshotDirectory}/${file.name}`;
-    try {
-      const latestZxid = withFile(disk, path, (compressed) => readLatestZxid(decompress(compressed)));
-      found = { base: { kind: 'snapshot', file, path }, latestZxid };
-      break;
-    } catch (error) {
-      if (!(error instanceof SnapshotError || (error instanceof DiskError && error.code === 'EIO'))) throw error;
-      skipped.push({ path, reason: error instanceof SnapshotError ? error.detail : error.message });
-      corruptSnapshots.push(file);
-    }
-  }
+  const candidates = validSnapshots(disk, snapshotDirectory, (file, path, reason) => {
+    skipped.push({ path, reason });
+    corruptSnapshots.push(file);
+  });
   const scan = (base: BaseState): LogScan => scanLogs(disk, directories, base, pastDamage);
+  let found = candidates.next().value ?? null;
   let history = scan(found?.base ?? EMPTY);
   if (pastDamage && found === null) {
     const needed = corruptSnapshots.filter((file) => !coversSnapshot(history, file));
     found = findReadableSnapshot(disk, snapshotDirectory, needed);
     if (found) history = scan(found.base);
   }
+  const newest = found;
+  const { completeZxid } = history.log;
+  if (!pastDamage && newest && newest.latestZxid > completeZxid && !isReplacement(newest.base)) {
+    // Replay cannot undo the later writes in a fuzzy snapshot. An older one may reach the same zxid without them.
+    for (const older of candidates) {
+      if (older.latestZxid > completeZxid || older.base.file.zxid === newest.base.file.zxid) continue;
+      const fromOlder = scan(older.base);
+      if (fromOlder.log.completeZxid === completeZxid && fromOlder.unverified.length === 0) {
+        skipped.push({
+          path: newest.base.path,
+          reason: 'it is fuzzy, and the log that completes it is damaged or missing',
+        });
+        [found, history] = [older, fromOlder];
+      }
+      break;
+    }
+  }
   const { log, unverified } = history;
   const { base, latestZxid } = found ?? { base: EMPTY, latestZxid: NO_ZXID };
-  if (base.kind !== 'empty')
-    log.expectThrough(latestZxid, `${base.path} partly reflects this range, but no log contains it`);
-  const [newest] = corruptSnapshots;
-  if (newest) log.expectThrough(newest.zxid, `${snapshotDirectory}/${newest.name} covered this range, but is corrupt`);
+  if (newest)
+    log.expectThrough(newest.latestZxid, `${newest.base.path} partly reflects this range, but no log contains it`);
+  const [corrupt] = corruptSnapshots;
+  if (corrupt)
+    log.expectThrough(corrupt.zxid, `${snapshotDirectory}/${corrupt.name} covered this range, but is corrupt`);
+  const isEmpty = (name: string): boolean =>
+    !withFile(disk, `${logDirectory}/${name}`, (file) => hasHeader(zeroFillReadErrors(file)));
+  const signs = isReplacement(base) ? [] : signsInNames(listDataFiles(disk, directories), log.lastZxid, isEmpty);
+  for (const [id, reason] of signs) log.expectThrough(id, printable(reason));
   const isComplete = latestZxid <= log.lastIncludedZxid && !(pastDamage && log.afterGap);
   const epochPlan = planEpochFiles(disk, snapshotDirectory, log.lastIncludedZxid);
   for (const { path, from } of epochPlan.correctedEpochs)
@@ -112,10 +129,38 @@ export function planRecovery(disk: Disk, directories: DataDirectories, { pastDam
   return { base, log, unverified, isComplete, ...epochPlan, skipped };
 }
 
+/** Yields a replacement snapshot first, and then the others from newest to oldest. */
+function* validSnapshots(
+  disk: Disk,
+  directory: string,
+  onCorrupt: (file: SnapshotFileName, path: string, reason: string) => void,
+): Generator<FoundSnapshot, undefined> {
+  const names = disk.list(directory);
+  for (const file of [...names.flatMap((name) => parseReplacementName(name) ?? []), ...sortSnapshotNames(names)]) {
+    const path = `${directory}/${file.name}`;
+    try {
+      const latestZxid = withFile(disk, path, (compressed) => readLatestZxid(decompress(compressed)));
+      yield { base: { kind: 'snapshot', file, path }, latestZxid };
+    } catch (error) {
+      if (!(error instanceof SnapshotError || (error instanceof DiskError && error.code === 'EIO'))) throw error;
+      onCorrupt(file, path, error instanceof SnapshotError ? error.detail : error.message);
+    }
+  }
+}
+
 /** A replacement snapshot was about to supersede all other files, so the logs belong to a different history. */
 function parseReplacementName(name: string): SnapshotFileName | null {
   const file = name.startsWith(REPLACEMENT_PREFIX) ? parseSnapshotName(name.slice(REPLACEMENT_PREFIX.length)) : null;
   return file && { ...file, name };
+}
+
+const isReplacement = (base: BaseState): boolean =>
+  base.kind !== 'empty' && base.file.name.startsWith(REPLACEMENT_PREFIX);
+
+interface FoundSnapshot {
+  readonly base: Exclude<BaseState, { kind: 'empty' }>;
+  /** The last transaction whose effects the file may hold. */
+  readonly latestZxid: Zxid;
 }
 
 const EMPTY: BaseState = { kind: 'empty' };
@@ -126,8 +171,7 @@ type LogScan = Pick<RecoveryPlan, 'log' | 'unverified'>;
 
 function scanLogs(disk: Disk, directories: DataDirectories, base: BaseState, pastDamage: boolean): LogScan {
   const firstZxid = base.kind === 'empty' ? NO_ZXID : base.file.zxid;
-  const isReplacement = base.kind !== 'empty' && base.file.name.startsWith(REPLACEMENT_PREFIX);
-  const logs = isReplacement ? [] : sortLogNames(disk.list(directories.logDirectory));
+  const logs = isReplacement(base) ? [] : sortLogNames(disk.list(directories.logDirectory));
   const read = (knownGap: EpochChange | null): RecoverableLog => {
     const log = new RecoverableLog(firstZxid, pastDamage, knownGap);
     for (const { name } of logsFrom(logs, firstZxid)) {
@@ -200,7 +244,7 @@ function findReadableSnapshot(
   disk: Disk,
   directory: string,
   corruptSnapshots: readonly SnapshotFileName[],
-): { readonly base: BaseState; readonly latestZxid: Zxid } | null {
+): FoundSnapshot | null {
   for (const file of corruptSnapshots) {
     const path = `${directory}/${file.name}`;
     const found = withFile(disk, path, (source) => findReadableNodes(decompress(zeroFillReadErrors(source))));
@@ -224,13 +268,4 @@ function findUnknownFiles(disk: Disk, directories: ReadonlySet<string>): Skipped
       )
       .map((name) => ({ path: `${directory}/${name}`, reason: 'not the name of a log or a snapshot' })),
   );
-}
-
-export function withFile<T>(disk: Disk, path: string, use: (file: ByteSource) => T): T {
-  const file = disk.open(path, 'read');
-  try {
-    return use(file);
-  } finally {
-    file.close();
-  }
 }

@@ -30,6 +30,11 @@ export function* reportLines(plan: RecoveryPlan, isDryRun: boolean): Generator<s
   if (log.tornTail) {
     yield `${log.tornTail}. This is either an unacknowledged write torn by a power loss, or data lost by the disk.`;
   }
+  if (!plan.isComplete) {
+    const cause =
+      log.includesAfterGap && log.afterGap ? 'it skips a gap' : 'its fuzzy snapshot has parts of later transactions';
+    yield `inconsistent: this state may never have existed, because ${cause}`;
+  }
   const all = `everything up to transaction ${formatHex(log.completeZxid)}`;
   const more =
     log.afterGap && log.includesAfterGap
@@ -66,6 +71,7 @@ export function toJsonReport(plan: RecoveryPlan): object {
     first: base.kind === 'empty' ? null : { file: base.path, isWhole: base.kind === 'snapshot' },
     transactions,
     completeZxid: isVerified(plan) ? formatHex(completeZxid) : null,
+    isExact: isVerified(plan) && plan.isComplete,
     lastZxid: formatHex(includesAfterGap ? lastZxid : completeZxid),
     missing: missing.map(({ from, to, reason }) => ({
       from: formatHex(from),

@@ -19,9 +19,10 @@ import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import { applyTransaction } from '#32-storage/tree-and-sessions.js';
 import { writeReadableNodes } from '#commands/files/repair/corrupt-snapshot.js';
 import type { LogSegment } from '#commands/files/repair/recoverable-log.js';
-import { type BaseState, type RecoveryPlan, withFile } from '#commands/files/repair/recovery-plan.js';
+import type { BaseState, RecoveryPlan } from '#commands/files/repair/recovery-plan.js';
 import { zeroFillReadErrors } from '#commands/files/repair/zero-fill-source.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
+import { withFile } from '#runtime/with-file.js';
 
 const UNFINISHED_PREFIX = 'unfinished.';
 

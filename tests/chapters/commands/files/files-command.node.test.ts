@@ -12,7 +12,7 @@ import { createNode, sampleLog } from '#tests/fixtures/sample-log.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { golden } from '#tests/harness/project-files.node.js';
 import { proves } from '#tests/harness/proves.js';
-import { testDirectory } from '#tests/harness/temp-directories.node.js';
+import { testDirectory, writeFileIn } from '#tests/harness/temp-directories.node.js';
 import { runJava } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 
@@ -34,6 +34,14 @@ function corruptEntries(...indices: readonly number[]): void {
     const at = (entries[index]?.startBytes ?? 0) + 12 + 27;
     bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
   }
+  writeFileSync(log, bytes);
+}
+
+/** Flips the lowest bit of the byte at an offset from the start of an entry. */
+function corruptByte(index: number, offsetBytes: number): void {
+  const at = (entriesIn(log)[index]?.startBytes ?? 0) + offsetBytes;
+  const bytes = readFileSync(log);
+  bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
   writeFileSync(log, bytes);
 }
 
@@ -136,6 +144,37 @@ describe('zoowalk files log', () => {
     );
     proves('FI-14');
   });
+
+  test.each([
+    ['a zxid before the log', '0', () => {}, 'would be empty'],
+    ['a zxid after the log', '0x1c', () => {}, 'would end at 0x1b'],
+    ['a wrong checksum before the zxid', '0xa', () => corruptEntries(3), 'would end at 0x3'],
+    ['a wrong length before the zxid', '0xa', () => corruptByte(3, 11), 'would end at 0x3'],
+  ])('-c fails and writes nothing for %s', async (_, last, damage, message) => {
+    damage();
+    const { status, errors } = await runFilesCommand(['log', '-c', '-z', last, log]);
+    expect([status, errors]).toEqual([1, [expect.stringContaining(message)]]);
+    expect(readdirSync(dir)).toEqual(['log.1']);
+  });
+
+  test('-c cuts off a corrupt entry, even if its zxid has become lower', async () => {
+    corruptByte(10, 31);
+    expect((await runFilesCommand(['log', '-c', '-z', '0xa', log])).status).toBe(0);
+    expect(entriesIn(`${log}.chopped10`)).toHaveLength(10);
+  });
+
+  test.each([
+    ['an entry', () => corruptEntries(3)],
+    ['the header', () => corruptByte(0, -16)],
+  ])(
+    'sends the operator to repair after a flipped bit in %s, and recommends nothing destructive',
+    async (_, damage) => {
+      damage();
+      const [message] = (await runFilesCommand(['log', log])).errors;
+      expect(message).toContain('zoowalk files repair');
+      expect(message).not.toMatch(/truncate|delete/);
+    },
+  );
 });
 
 describe('zoowalk files snapshot', () => {
@@ -148,6 +187,13 @@ describe('zoowalk files snapshot', () => {
     for (const end of ['gz', 'snappy']) {
       expect((await runFilesCommand(['snapshot', golden(`snapshot.1b.${end}`)])).out.slice(1)).toEqual(out.slice(1));
     }
+  });
+
+  test.each(['gz', 'snappy'])('recognizes %s under any name', async (codec) => {
+    const copy = join(dir, 'nightly-backup');
+    copyFileSync(golden(`snapshot.1b.${codec}`), copy);
+    for (const command of [['snapshot'], ['summary'], ['compare', golden(`snapshot.1b.${codec}`)]])
+      expect(await runFilesCommand([...command, copy])).toMatchObject({ status: 0, errors: [] });
   });
 
   test('prints the contents as JSON, including node data', async () => {
@@ -167,6 +213,8 @@ describe('zoowalk files check', () => {
     for (const name of names) copyFileSync(golden(name), join(directory, name));
     return ['check', dir];
   };
+  /** The log has a TTL node. */
+  const dataSettings = (): string => `dataDir=${escapeProperty(dir)}\nextendedTypesEnabled=true\n`;
   beforeEach(() => {
     mkdirSync(join(dir, 'version-2'));
   });
@@ -198,10 +246,91 @@ describe('zoowalk files check', () => {
     expect([status, errors.at(-1)]).toEqual([1, expect.stringContaining('the end of the transaction log is missing')]);
   });
 
+  test('fails on a TTL node if zoo.cfg does not enable them', async () => {
+    copyGoldenFiles('snapshot.0', 'log.1');
+    const { status, errors } = await runFilesCommand([
+      'check',
+      writeFileIn(dir, 'zoo.cfg', `dataDir=${escapeProperty(dir)}`),
+    ]);
+    expect([status, errors]).toEqual([1, [expect.stringContaining('/ttl is a TTL node')]]);
+  });
+
+  /** A log without digests, or an empty file. */
+  const logOf = (...ids: number[]) =>
+    ids.length === 0 ? '' : sampleLog(ids.map((id) => createNode(id, null, null))).bytes;
+  const EPOCH = 2 ** 32;
+
+  test.each<[string, Record<string, string | Buffer>, string]>([
+    [
+      'the end of an epoch',
+      { 'log.1': logOf(1), 'snapshot.2': 'ZKSN', 'log.100000001': logOf(EPOCH + 1) },
+      'between 0x1 and 0x100000001',
+    ],
+    ['the only log', { 'log.1.fixed': logOf(1, 2) }, 'log.1.fixed is ignored'],
+    [
+      'a log at the end of an epoch',
+      { 'log.1': logOf(1), 'log.2.gz': 'x', 'log.100000001': logOf(EPOCH + 1) },
+      'log.2.gz is ignored',
+    ],
+    ['the newest snapshot', { 'log.1': logOf(1), 'snapshot.5.bak': 'x' }, 'snapshot.5.bak is ignored'],
+    ['the contents of two logs', { 'log.1': '', 'log.100000001': '' }, 'log.1 is empty, and is not the newest'],
+    ['the end of the log before an empty one', { 'log.1': logOf(1), 'log.4': '' }, 'log.4 is named after the next one'],
+  ])('fails, and so does repair, if the files show the loss of %s', async (_, files, message) => {
+    const args = copyGoldenFiles('snapshot.0');
+    for (const [name, content] of Object.entries(files)) writeFileIn(join(dir, 'version-2'), name, content);
+    const { status, out, errors } = await runFilesCommand(args);
+    expect([status, [...out, ...errors].join('\n')]).toEqual([1, expect.stringContaining(message)]);
+    expect((await runFilesCommand(['repair', dir, '--dry-run'])).status).toBe(1);
+  });
+
+  test('fails if a renamed log may continue after the snapshot', async () => {
+    copyFileSync(golden('log.1'), join(dir, 'version-2', 'log.1.fixed'));
+    const { status, out } = await runFilesCommand(copyGoldenFiles('snapshot.1b'));
+    expect([status, out[0]]).toEqual([1, expect.stringContaining('0x1c seems to be missing: log.1.fixed')]);
+  });
+
+  test('fails if snapshot.trust.empty hides that the first log is missing', async () => {
+    writeFileIn(join(dir, 'version-2'), 'log.3', logOf(3));
+    const config = writeFileIn(dir, 'zoo.cfg', `${dataSettings()}snapshot.trust.empty=true`);
+    const { status, out } = await runFilesCommand(['check', config]);
+    expect([status, out[0]]).toEqual([1, expect.stringContaining('0x2 seems to be missing')]);
+  });
+
+  test('fails if startup would discard complete transactions behind a sector of zeros', async () => {
+    writeFileIn(join(dir, 'version-2'), 'log.1', readFileSync(golden('log.1')).fill(0, 512, 1024));
+    const { status, errors } = await runFilesCommand(copyGoldenFiles('snapshot.0'));
+    expect([status, errors]).toEqual([1, [expect.stringContaining('would start, but without some transactions')]]);
+  });
+
+  test('accepts one empty log, and says that a power loss explains it', async () => {
+    const empty = writeFileIn(join(dir, 'version-2'), 'log.1c', '');
+    expect((await runFilesCommand(['log', empty])).errors).toEqual([expect.stringMatching(/is empty.*power loss\.$/)]);
+    for (const args of [copyGoldenFiles('snapshot.0', 'log.1'), ['repair', dir, '--dry-run']]) {
+      const { status, out } = await runFilesCommand(args);
+      expect([status, out[0]]).toEqual([0, expect.stringMatching(/log\.1c.* empty.*power/)]);
+    }
+  });
+
+  test('accepts leftover files that hold nothing new', async () => {
+    for (const name of [
+      'log.1.fixed',
+      'log.1.chopped9',
+      'snapshot.5.bak',
+      'snapshot.99.tmp',
+      'log.txt',
+      'discarded.1.diverged.log.99',
+    ])
+      writeFileIn(join(dir, 'version-2'), name, 'x');
+    expect(await runFilesCommand(copyGoldenFiles('snapshot.0', 'log.1'))).toMatchObject({
+      status: 0,
+      out: { length: 1 },
+    });
+  });
+
   test('loads a replacement snapshot, like startup, without renaming it', async () => {
     copyFileSync(golden('snapshot.1b'), join(dir, 'version-2', 'replacement.snapshot.1b'));
     const { status, out } = await runFilesCommand(copyGoldenFiles('snapshot.0', 'snapshot.1b', 'log.1'));
-    expect([status, out]).toEqual([0, [expect.stringContaining('0x1b; 0 transactions')]]);
+    expect([status, out.at(-1)]).toEqual([0, expect.stringContaining('0x1b; 0 transactions')]);
     rmSync(join(dir, 'version-2', 'snapshot.1b'));
     expect((await runFilesCommand(['check', dir])).out).toEqual(out);
     expect(readdirSync(join(dir, 'version-2'))).toEqual(['log.1', 'replacement.snapshot.1b', 'snapshot.0']);
@@ -211,7 +340,7 @@ describe('zoowalk files check', () => {
     copyGoldenFiles('log.1');
     const config = join(dir, 'zoo.cfg');
     for (const trustEmpty of [true, false]) {
-      writeFileSync(config, `dataDir=${escapeProperty(dir)}\nsnapshot.trust.empty=${trustEmpty}\n`);
+      writeFileSync(config, `${dataSettings()}snapshot.trust.empty=${trustEmpty}\n`);
       expect((await runFilesCommand(['check', config])).status).toBe(trustEmpty ? 0 : 1);
     }
   });
@@ -252,7 +381,7 @@ describe('zoowalk files check', () => {
     writeFileSync(join(dir, 'version-2', 'currentEpoch'), '');
     const config = join(dir, 'zoo.cfg');
     const errors = async (): Promise<string> => (await runFilesCommand(['check', config])).errors.join();
-    writeFileSync(config, `dataDir=${escapeProperty(dir)}\n`);
+    writeFileSync(config, `${dataSettings()}`);
     expect(await errors()).toBe('');
     writeFileSync(config, 'server.1=a:1:2\nserver.2=b:1:2\n', { flag: 'a' });
     expect(await errors()).toContain('myid is missing');
@@ -263,7 +392,7 @@ describe('zoowalk files check', () => {
   test('accepts the data of a server that gets its system properties outside zoo.cfg', async () => {
     copyGoldenFiles('log.1');
     const config = join(dir, 'zoo.cfg');
-    writeFileSync(config, `dataDir=${escapeProperty(dir)}\nserver.1=a:1:2|c:1:2\nserver.2=b:1:2|d:1:2\n`);
+    writeFileSync(config, `${dataSettings()}server.1=a:1:2|c:1:2\nserver.2=b:1:2|d:1:2\n`);
     writeFileSync(join(dir, 'myid'), '1');
     expect((await runFilesCommand(['check', config])).status).toBe(1);
     writeFileSync(join(dir, 'java.env'), 'JVMFLAGS=-Dzookeeper.snapshot.trust.empty=true');
@@ -272,7 +401,7 @@ describe('zoowalk files check', () => {
 
   test('does not need the passwords in java.env', async () => {
     copyGoldenFiles('snapshot.0', 'log.1');
-    writeFileSync(join(dir, 'zoo.cfg'), `dataDir=${escapeProperty(dir)}\n`);
+    writeFileSync(join(dir, 'zoo.cfg'), `${dataSettings()}`);
     writeFileSync(join(dir, 'java.env'), 'JVMFLAGS=-Dzookeeper.ssl.keyStore.password=$(cat secret)');
     expect((await runFilesCommand(['check', join(dir, 'zoo.cfg')])).status).toBe(0);
   });

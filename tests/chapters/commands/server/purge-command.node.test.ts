@@ -1,6 +1,6 @@
 /** Tests `zoowalk purge` on a directory written by a real server, and compares it with Apache's tool. */
 
-import { readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
@@ -55,6 +55,18 @@ describe('zoowalk purge', () => {
     const client = await connect(server.connectString);
     expect((await client.getChildren('/')).children).toHaveLength(201);
     await client.close();
+  });
+
+  test('fails if the directories are in the order of Apache’s tool, or if it cannot read the snapshots', async () => {
+    mkdirSync(join(dir, 'logs', 'version-2'), { recursive: true });
+    expect(await purge('logs', 'written')).toMatchObject({
+      exitCode: 3,
+      stderr: expect.stringContaining('contains a snapshot'),
+    });
+    // Permissions do not stop the superuser, but no user can read a directory as a file.
+    for (const name of ['1', '2', '3', '4'])
+      mkdirSync(join(dir, 'unreadable', 'version-2', `snapshot.${name}`), { recursive: true });
+    expect(await purge('unreadable')).toMatchObject({ exitCode: 3, stderr: expect.stringContaining('snapshot.4') });
   });
 
   test('reports invalid arguments', async () => {

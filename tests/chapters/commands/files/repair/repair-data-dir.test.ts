@@ -1,5 +1,6 @@
 /** Tests of repairing corrupt data directories: what is recovered, and what is reported as lost. */
 import { Buffer } from 'node:buffer';
+import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { type Disk, DiskError } from '#00-introduction/world.js';
@@ -121,6 +122,7 @@ describe('repairing a data directory', () => {
     corruptTransaction(THIRD, 3);
     const { tree, report } = await repair({ pastDamage: true });
     expectTree(tree, applyAll(newTree(), [...ALL.slice(0, 19), ...ALL.slice(20)]));
+    expect(report.at(-3)).toBe('inconsistent: this state may never have existed, because it skips a gap');
     expect(report.at(-2)).toBe(
       'recovered: everything up to transaction 0x13, plus the surviving later transactions up to 0x18',
     );
@@ -133,6 +135,36 @@ describe('repairing a data directory', () => {
     corruptTransaction(THIRD, 3);
     const { tree } = await repair({ pastDamage: true });
     expect(tree.acl(tree.require('/node-1'))).toEqual([{ perms: 0, id: { scheme: 'world', id: 'anyone' } }]);
+  });
+
+  describe('with a fuzzy snapshot that needs a corrupt entry', () => {
+    beforeEach(async () => {
+      const tree = treeUpTo(16);
+      const written = stored.writeSnapshot(tree);
+      applyAll(tree, ALL.slice(16, 20));
+      await written;
+      corruptTransaction(THIRD, 1);
+    });
+
+    test('reaches the exact state from an older snapshot', async () => {
+      const { tree, report } = await repair();
+      expectTree(tree, treeUpTo(17));
+      expect(report[0]).toContain(`skipped: ${SNAPSHOT_16}: it is fuzzy`);
+      expect(report.at(-2)).toBe('recovered: everything up to transaction 0x11');
+    });
+
+    test('keeps it, and says that the state may never have existed, if an older one would lose more', async () => {
+      corruptTransaction(SECOND, 1);
+      const { tree, report } = await repair();
+      expect(tree.lastProcessedZxid).toBe(17n);
+      expect(report).toContainEqual(expect.stringMatching(/^inconsistent: .* never have existed, because its fuzzy/));
+    });
+  });
+
+  test('gives a compressed snapshot the extension that Apache’s server needs', async () => {
+    stored.corrupt(SNAPSHOT_16, (bytes) => gzipSync(bytes));
+    expectTree((await repair()).tree, treeUpTo(24));
+    expect(stored.disk.list(INTO.snapshotDirectory)).toEqual(['snapshot.10.gz']);
   });
 
   test('loses nothing if the newest snapshot covers the corrupt entries', async () => {
