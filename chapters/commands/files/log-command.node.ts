@@ -8,6 +8,7 @@ import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { dumpLog } from '#20-data-files/dump/dump-log.js';
 import { formatHex, formatIsoTime } from '#20-data-files/dump/format-record.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
+import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { type CommandContext, FilesError, type Terminal } from '#commands/files/command-context.node.js';
 import { withLog } from '#commands/files/file-source.node.js';
 import { apacheLogLines } from '#commands/files/format/apache-log-format.js';
@@ -141,6 +142,8 @@ function writeRepairedLog(
   if (disk.exists(path)) throw new FilesError(`${path} already exists; move it away first`);
   let entryCount = -1; // The first chunk is the file header.
   withLog(file, (source) => {
+    // Validates the header first, so that a failure leaves no empty copy that could replace the original.
+    readTxnLog(source);
     const copy = disk.open(path, 'create');
     try {
       let at = 0;

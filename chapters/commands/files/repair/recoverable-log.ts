@@ -95,12 +95,13 @@ export class RecoverableLog {
   /**
    * Records outside evidence that transactions up to `last` existed, and marks any that were not found as missing.
    * @param reason a description of the evidence
+   * @param to null if more may be missing after `last`
    */
-  expectThrough(last: Zxid, reason: string): void {
+  expectThrough(last: Zxid, reason: string, to: Zxid | null = last): void {
     const reported = this.missing.at(-1)?.to ?? this.lastZxid;
     const known = reported > this.lastZxid ? reported : this.lastZxid;
     if (last <= known || isEpochStart(last)) return;
-    this.missing.push({ from: zxid(known + 1n), to: last, reason });
+    this.missing.push({ from: zxid(known + 1n), to, reason });
   }
 
   /**

@@ -121,7 +121,7 @@ export function planRecovery(disk: Disk, directories: DataDirectories, { pastDam
   const isEmpty = (name: string): boolean =>
     !withFile(disk, `${logDirectory}/${name}`, (file) => hasHeader(zeroFillReadErrors(file)));
   const signs = isReplacement(base) ? [] : signsInNames(listDataFiles(disk, directories), log.lastZxid, isEmpty);
-  for (const [id, reason] of signs) log.expectThrough(id, printable(reason));
+  for (const [id, reason] of signs) log.expectThrough(id, printable(reason), null);
   const isComplete = latestZxid <= log.lastIncludedZxid && !(pastDamage && log.afterGap);
   const epochPlan = planEpochFiles(disk, snapshotDirectory, log.lastIncludedZxid);
   for (const { path, from } of epochPlan.correctedEpochs)

@@ -6,7 +6,6 @@
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
 import { encodeSerializedEntry, txnLogHeader } from '#20-data-files/txn-log-format.js';
-import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { type RawLogEntry, readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 
 /** What to do with an entry: copy it, copy it with a recomputed checksum, or drop it and all later entries. */
@@ -16,14 +15,11 @@ export type EntryAction = 'copy' | 'repair' | 'truncate';
  * Copies entries up to the first offset without a well-framed entry.
  * @param actionFor called for each entry, in order
  * @returns a generator of the new log's chunks, each valid only until the next is requested
- * @throws {TxnLogError} if the source is not a log
  */
 export function* rewriteLog(
   source: ByteSource,
   actionFor: (entry: RawLogEntry) => EntryAction,
 ): Generator<Uint8Array, void, undefined> {
-  // Called only to validate the file header.
-  readTxnLog(source);
   yield txnLogHeader();
   const archive = new BinaryOutputArchive();
   for (const entry of readRawEntries(source)) {

@@ -150,6 +150,7 @@ describe('zoowalk files log', () => {
     ['a zxid after the log', '0x1c', () => {}, 'would end at 0x1b'],
     ['a wrong checksum before the zxid', '0xa', () => corruptEntries(3), 'would end at 0x3'],
     ['a wrong length before the zxid', '0xa', () => corruptByte(3, 11), 'would end at 0x3'],
+    ['a corrupt header', '0xa', () => corruptByte(0, -16), 'is not a transaction log'],
   ])('-c fails and writes nothing for %s', async (_, last, damage, message) => {
     damage();
     const { status, errors } = await runFilesCommand(['log', '-c', '-z', last, log]);
@@ -287,6 +288,8 @@ describe('zoowalk files check', () => {
     copyFileSync(golden('log.1'), join(dir, 'version-2', 'log.1.fixed'));
     const { status, out } = await runFilesCommand(copyGoldenFiles('snapshot.1b'));
     expect([status, out[0]]).toEqual([1, expect.stringContaining('0x1c seems to be missing: log.1.fixed')]);
+    const report = await runFilesCommand(['repair', dir, '--dry-run']);
+    expect(report.out[1]).toContain('missing: an unknown number of transactions starting at 0x1c; log.1.fixed');
   });
 
   test('fails if snapshot.trust.empty hides that the first log is missing', async () => {
