@@ -41,7 +41,7 @@ describe('a partly written sector that is followed by valid entries', () => {
   });
 
   test('is corruption if only the data of a long entry is affected', () => {
-    expect(() => endOf(tornAt(long, 400))).toThrow(/checksum.*move its version-2 directories away/);
+    expect(() => endOf(tornAt(long, 400))).toThrow(/checksum.*move its version-2 directories aside/);
   });
 
   test('is corruption in any log but the newest', () => {
