@@ -86,6 +86,11 @@ export const peers = {
     debianPackage: 'prometheus',
     isInstalled: () => existsSync(prometheusBinary),
   },
+  curl: {
+    title: 'curl',
+    debianPackage: 'curl',
+    isInstalled: () => existsSync('/usr/bin/curl'),
+  },
   etcd: {
     title: 'etcd',
     debianPackage: 'etcd-server',

@@ -8,7 +8,9 @@ import { startEnsemble } from '#commands/server/start-ensemble.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { siteText } from '#tests/harness/chapter-text.node.js';
+import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { testDirectory } from '#tests/harness/temp-directories.node.js';
+import { peers } from '#tests/peers/peers.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS } from '#tests/processes/ensemble-under-test.node.js';
 import { programArguments, startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
@@ -117,23 +119,25 @@ test("an ensemble restored from one member's backup has every write acknowledged
   for (const { connectString } of zoo.members) await expectBatchesFrom(connectString, batches);
 });
 
-test('a download that is refused, or answered by a server that is not serving, keeps the last backup', async () => {
-  const admin = { 'admin.serverPort': String(await freePort()), 'admin.serverAddress': '127.0.0.1' };
-  const download = (): Promise<string> => runManualCommands('Download a snapshot', dir, admin['admin.serverPort']);
-  const backup = join(dir, 'backup', 'payout.snapshot');
-  mkdirSync(join(dir, 'backup'));
-  {
-    await using _server = await startZoowalkProcess({ config: { ...admin, 'snapshot.compression.method': 'gz' } });
-    await download();
-    await expect(download()).rejects.toThrow('429');
-  }
-  const saved = readFileSync(backup);
-  expect(saved.subarray(0, 2)).toEqual(Buffer.from([0x1f, 0x8b]));
-  await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, ...admin });
-  const lone = await zoo.startZoowalk(1);
-  await expect(download()).rejects.toThrow('expected ZKSN');
-  await lone.waitForLog(/admin command snapshot .* status 200: .*not currently serving/);
-  expect(readFileSync(backup)).toEqual(saved);
+describeWithPeers([peers.curl], 'a download over HTTP', () => {
+  test('keeps the last backup if it is refused, or the server is not serving', async () => {
+    const admin = { 'admin.serverPort': String(await freePort()), 'admin.serverAddress': '127.0.0.1' };
+    const download = (): Promise<string> => runManualCommands('Download a snapshot', dir, admin['admin.serverPort']);
+    const backup = join(dir, 'backup', 'payout.snapshot');
+    mkdirSync(join(dir, 'backup'));
+    {
+      await using _server = await startZoowalkProcess({ config: { ...admin, 'snapshot.compression.method': 'gz' } });
+      await download();
+      await expect(download()).rejects.toThrow('429');
+    }
+    const saved = readFileSync(backup);
+    expect(saved.subarray(0, 2)).toEqual(Buffer.from([0x1f, 0x8b]));
+    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, ...admin });
+    const lone = await zoo.startZoowalk(1);
+    await expect(download()).rejects.toThrow('expected ZKSN');
+    await lone.waitForLog(/admin command snapshot .* status 200: .*not currently serving/);
+    expect(readFileSync(backup)).toEqual(saved);
+  });
 });
 
 test('an HTTP snapshot taken under concurrent writes has no partial multi and exposes no protected node', async () => {
