@@ -162,7 +162,7 @@ function hasValidChecksum(window: ByteWindow, offset: number, bodyBytes: number)
 const zxidOf = (window: ByteWindow, offset: number): bigint =>
   window.memory.readBigInt64BE(offset - window.baseBytes + ENTRY_PREFIX_BYTES + 12);
 
-function isZero(memory: Buffer, start: number, end: number): boolean {
+export function isZero(memory: Buffer, start: number, end: number): boolean {
   // Fast path: most nonzero ranges have a nonzero byte near the start.
   for (let at = start; at < end && at < start + 16; at++) if (memory[at] !== 0) return false;
   for (let at = start; at < end; at += ZEROS.length) {

@@ -6,6 +6,7 @@
 
 import { type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { distinctDirectories } from '#32-storage/discarded/discarded-history.js';
 import { type DataDirectories, finishReplacement } from '#32-storage/history/truncate-log.js';
 import { removeUnfinishedSnapshots } from '#32-storage/snapshot-task.js';
 import { RecoveryError } from '#32-storage/startup/recovery-error.js';
@@ -43,8 +44,8 @@ export function prepareDirectories(disk: Disk, directories: DataDirectories, log
 }
 
 /** The names of the files in both directories. */
-export const listDataFiles = (disk: Disk, { snapshotDirectory, logDirectory }: DataDirectories): string[] =>
-  [...new Set([snapshotDirectory, logDirectory])].flatMap((directory) => disk.list(directory));
+export const listDataFiles = (disk: Disk, directories: DataDirectories): string[] =>
+  distinctDirectories(directories).flatMap((directory) => disk.list(directory));
 
 /**
  * Rejects logs in the snapshot directory and vice versa. This happens when `dataLogDir` is changed for existing data,

@@ -5,6 +5,7 @@
 import { DiskError, type DiskFile } from '#00-introduction/world.js';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { DEFAULT_WINDOW_BYTES } from '#20-data-files/io/byte-source.js';
+import { isZero } from '#20-data-files/torn-tail.js';
 import type { DataDirectories } from '#32-storage/history/truncate-log.js';
 import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { DryRunFile } from '#runtime/dry-run-disk.js';
@@ -70,11 +71,11 @@ export function freezeLog(file: DiskFile): DiskFile {
 const freezeSize = (file: DiskFile): DiskFile => view(file, file.sizeBytes());
 
 function lastNonzeroEnd(file: DiskFile, sizeBytes: number): number {
-  const [chunk, zeros] = [Buffer.alloc(DEFAULT_WINDOW_BYTES), Buffer.alloc(DEFAULT_WINDOW_BYTES)];
+  const chunk = Buffer.alloc(DEFAULT_WINDOW_BYTES);
   for (let end = sizeBytes; end > 0; end -= chunk.length) {
     const start = Math.max(0, end - chunk.length);
     file.read(chunk.subarray(0, end - start), start);
-    if (!chunk.equals(zeros)) return start + chunk.findLastIndex((byte) => byte !== 0) + 1;
+    if (!isZero(chunk, 0, chunk.length)) return start + chunk.findLastIndex((byte) => byte !== 0) + 1;
   }
   return 0;
 }

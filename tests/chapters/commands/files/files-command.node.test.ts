@@ -26,24 +26,19 @@ beforeEach(() => {
 
 const entriesIn = (path: string): TxnLogEntry[] => [...readTxnLog(bufferSource(path, readFileSync(path)))];
 
-/** Flips a bit in the timestamp of each given entry. */
-function corruptEntries(...indices: readonly number[]): void {
+/** Flips the lowest bit of the byte at `offsetBytes` from the start of each given entry. */
+function corruptByte(offsetBytes: number, ...indices: readonly number[]): void {
   const entries = entriesIn(log);
   const bytes = readFileSync(log);
   for (const index of indices) {
-    const at = (entries[index]?.startBytes ?? 0) + 12 + 27;
+    const at = (entries[index]?.startBytes ?? 0) + offsetBytes;
     bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
   }
   writeFileSync(log, bytes);
 }
 
-/** Flips the lowest bit of the byte at an offset from the start of an entry. */
-function corruptByte(index: number, offsetBytes: number): void {
-  const at = (entriesIn(log)[index]?.startBytes ?? 0) + offsetBytes;
-  const bytes = readFileSync(log);
-  bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
-  writeFileSync(log, bytes);
-}
+/** Flips a bit in the timestamp of each given entry. */
+const corruptEntries = (...indices: readonly number[]): void => corruptByte(12 + 27, ...indices);
 
 describe('zoowalk files log', () => {
   test('prints one line per transaction', async () => {
@@ -149,8 +144,8 @@ describe('zoowalk files log', () => {
     ['a zxid before the log', '0', () => {}, 'would be empty'],
     ['a zxid after the log', '0x1c', () => {}, 'would end at 0x1b'],
     ['a wrong checksum before the zxid', '0xa', () => corruptEntries(3), 'would end at 0x3'],
-    ['a wrong length before the zxid', '0xa', () => corruptByte(3, 11), 'would end at 0x3'],
-    ['a corrupt header', '0xa', () => corruptByte(0, -16), 'is not a transaction log'],
+    ['a wrong length before the zxid', '0xa', () => corruptByte(11, 3), 'would end at 0x3'],
+    ['a corrupt header', '0xa', () => corruptByte(-16, 0), 'is not a transaction log'],
   ])('-c fails and writes nothing for %s', async (_, last, damage, message) => {
     damage();
     const { status, errors } = await runFilesCommand(['log', '-c', '-z', last, log]);
@@ -159,14 +154,14 @@ describe('zoowalk files log', () => {
   });
 
   test('-c cuts off a corrupt entry, even if its zxid has become lower', async () => {
-    corruptByte(10, 31);
+    corruptByte(31, 10);
     expect((await runFilesCommand(['log', '-c', '-z', '0xa', log])).status).toBe(0);
     expect(entriesIn(`${log}.chopped10`)).toHaveLength(10);
   });
 
   test.each([
     ['an entry', () => corruptEntries(3)],
-    ['the header', () => corruptByte(0, -16)],
+    ['the header', () => corruptByte(-16, 0)],
   ])(
     'sends the operator to repair after a flipped bit in %s, and recommends nothing destructive',
     async (_, damage) => {
