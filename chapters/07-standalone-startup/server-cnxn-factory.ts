@@ -14,7 +14,6 @@ import type {
   World,
 } from '#00-introduction/world.js';
 import type { SessionId } from '#06-network-protocol/ids.js';
-import { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 import { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import { NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
@@ -60,7 +59,6 @@ export class ServerCnxnFactory implements CnxnRegistry {
   readonly outputPool = new OutputPool();
   readonly memory: MemoryBudget;
   readonly timeShare: TimeShare;
-  readonly events: EventQueue;
   private unflushed: ServerCnxn[] = [];
   private listener: Listener | null = null;
   private secureListener: Listener | null = null;
@@ -84,7 +82,6 @@ export class ServerCnxnFactory implements CnxnRegistry {
     this.log = log;
     this.memory = new MemoryBudget(world, () => this.connections);
     this.timeShare = new TimeShare(clock);
-    this.events = new EventQueue(world, this);
     this.config = config;
   }
 

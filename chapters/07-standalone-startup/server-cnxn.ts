@@ -22,7 +22,6 @@ import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import { Xid } from '#06-network-protocol/xids.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { type ClientLimits, TooManyLargeRequestsError } from '#07-standalone-startup/back-pressure/client-limits.js';
-import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 import { FlowControl } from '#07-standalone-startup/back-pressure/flow-control.js';
 import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
@@ -88,7 +87,6 @@ export interface CnxnRegistry {
   readonly outputPool: OutputPool;
   readonly memory: MemoryBudget;
   readonly timeShare: TimeShare;
-  readonly events: EventQueue;
   /** Has the connection's `flush` called before the current event loop turn ends. */
   scheduleFlush(cnxn: ServerCnxn): void;
   /** Has the connection's `resumeIfReady` called after each batch, until it succeeds. */
@@ -140,7 +138,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.parser = new RequestParser(this, server.config.juteMaxBufferBytes);
     this.input = new BinaryInputArchive(NO_BYTES, 0, 0, server.maxElementBytes);
     this.output = new CnxnOutput(connection, cnxns.outputPool, cnxns.memory);
-    this.flow = new FlowControl(this, connection, this.parser, server.limits, cnxns);
+    this.flow = new FlowControl(this, connection, this.parser, server.limits, cnxns.timeShare);
   }
 
   get remote(): Connection['remote'] {
@@ -298,9 +296,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     archive.patchLong(frameStart + ZXID_OFFSET, zxid);
     const sizeBytes = this.output.endFrame();
     this.server.stats.recordResponseSize(sizeBytes, isWatchEvent);
-    // A reply must not overtake the events of earlier changes.
-    if (this.cnxns.events.isBehind) this.cnxns.events.sendInOrder(this.output, () => this.sendFrame());
-    else this.sendFrame();
+    this.sendFrame();
   }
 
   onReplied(request: Request, lastZxid: Zxid): void {
@@ -362,11 +358,6 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   closeAfterReplies(): void {
     if (this.isClosing) return;
     this.isClosing = true;
-    if (this.cnxns.events.isBehind && this.session) this.cnxns.events.push(() => this.endOutput());
-    else this.endOutput();
-  }
-
-  private endOutput(): void {
     this.flush();
     if (this.isClosed) return;
     this.output.end();

@@ -94,7 +94,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.serverId = serverId;
     this.cnxns = cnxns;
     this.database = database;
-    this.watches = new BudgetedWatches(database.tree, cnxns.events, (cnxn) => cnxns.memory.update(cnxn as ServerCnxn));
+    this.watches = new BudgetedWatches(database.tree, (cnxn) => cnxns.memory.update(cnxn as ServerCnxn));
     this.stats = cnxns.stats;
     this.maxElementBytes = maxElementBytes(config);
     this.access = new BoundedAccessControl(config);

@@ -86,8 +86,8 @@ export function forwardedSizeBytes(bodyBytes: number, identities: Identities): n
 /** The objects that a step of a multi becomes. On the wire, it can be as short as 18 bytes. */
 const STEP_OVERHEAD_BYTES = 512;
 
-/** A decoded ACL entry, without its strings. An `auth` entry becomes one for each of the client's identities. */
-export const ACL_ENTRY_BYTES = 100;
+/** Each `auth` entry of an ACL becomes such an object for each of the client's identities. */
+const ACL_ENTRY_BYTES = 100;
 const NO_ACL: readonly ACL[] = [];
 
 /** What the byte budgets add for a decoded request that grows when it is prepared. */

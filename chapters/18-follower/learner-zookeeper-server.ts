@@ -8,7 +8,6 @@ import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
 import { peekTxnTimeMs } from '#06-network-protocol/transactions/txn.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
-import { AckDelay } from '#18-follower/extensions/ack-delay.js';
 import type { Upstream } from '#18-follower/leader-connector.js';
 import { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
 import type { LearnerBehavior, LearnerRole } from '#18-follower/learner-role.js';
@@ -28,7 +27,6 @@ export class LearnerZooKeeperServer {
   private readonly member: EnsembleMember;
   private readonly upstream: Upstream;
   private readonly zkServer: ZooKeeperServer;
-  private readonly acks: AckDelay;
   private readonly onSessionMoved: (id: SessionId) => void;
   private lastMeasuredZxid: Zxid | null = null;
 
@@ -51,15 +49,12 @@ export class LearnerZooKeeperServer {
       onFailure,
     );
     const settings = { ...member.serverConfig, ...behavior.batchSettings?.(member) };
-    this.acks = new AckDelay(member, this.zkServer.cnxns.events, {
+    this.log = new MemberLog(member, settings, {
       onLogged: (txn) => {
-        member.metrics.ackCreationLatencies.record(peekTxnTimeMs(txn.bytes), member.world.clock);
+        if (behavior.mode === 'follower')
+          member.metrics.ackCreationLatencies.record(peekTxnTimeMs(txn.bytes), member.world.clock);
         this.role.onLogged(txn);
       },
-      onFailure,
-    });
-    this.log = new MemberLog(member, settings, {
-      onLogged: (txn) => (behavior.mode === 'follower' ? this.acks : this.role).onLogged(txn),
       onFailure,
     });
     this.onSessionMoved = (id) => this.zkServer.moveSession(chain.findSession(id), null);
@@ -93,7 +88,6 @@ export class LearnerZooKeeperServer {
     this.member.stopServing();
     this.zkServer.stop();
     this.log.stop();
-    this.acks.clear();
     return this.role.stop();
   }
 

@@ -1,6 +1,6 @@
 /**
- * Zoowalk only: the server's watches as the `MemoryBudget` and the `EventQueue` need them. A watch shares the copy of its
- * path that another watch or the tree has. Sizes are estimates for V8 on 64 bits.
+ * Zoowalk only: the server's watches as the `MemoryBudget` needs them. A watch shares the copy of its path that another
+ * watch or the tree has. Sizes are estimates for V8 on 64 bits.
  *
  * A learner's watch manager may lack `budgetedPathsOf`, or use a plain `Set`. Only its watched paths are counted then. It
  * may also have members of any name, so the subclasses have only `#` fields.
@@ -8,10 +8,7 @@
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { PathSet } from '#01-data-model/memory/path-set.js';
 import { PathMap } from '#01-data-model/path-map.js';
-import { TreeWatches, type Watcher, type WatcherType, WatchManager, WatchMode } from '#02-watch/watch-manager.js';
-import type { ACL } from '#05-jute/records/data.js';
-import type { Zxid } from '#06-network-protocol/ids.js';
-import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
+import { TreeWatches, type Watcher, WatchManager, WatchMode } from '#02-watch/watch-manager.js';
 
 const WATCH_BYTES = 85;
 const WATCHED_PATH_BYTES = 150;
@@ -21,34 +18,12 @@ const SLICE_WATCHES = 1000;
 export class BudgetedWatches extends TreeWatches {
   override readonly data: WatchManager;
   override readonly children: WatchManager;
-  readonly #events: EventQueue;
 
   /** @param onGrowth called now and then while a watcher adds watches */
-  constructor(tree: DataTree, events: EventQueue, onGrowth: (watcher: Watcher) => void) {
+  constructor(tree: DataTree, onGrowth: (watcher: Watcher) => void) {
     super();
-    this.#events = events;
-    this.data = new BudgetedManager(tree, events, onGrowth);
-    this.children = new BudgetedManager(tree, events, onGrowth);
-  }
-
-  override nodeCreated(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void {
-    this.#events.fire(() => super.nodeCreated(path, zxid, acl, parentAcl), path, acl, parentAcl);
-  }
-
-  override nodeDeleted(path: string, zxid: Zxid, acl: ACL[] | null, parentAcl: ACL[] | null): void {
-    this.#events.fire(() => super.nodeDeleted(path, zxid, acl, parentAcl), path, acl, parentAcl);
-  }
-
-  override dataChanged(path: string, zxid: Zxid, acl: ACL[] | null): void {
-    this.#events.fire(() => super.dataChanged(path, zxid, acl), path, acl);
-  }
-
-  override contains(path: string, type: WatcherType, watcher: Watcher): boolean {
-    return this.#events.finds(() => super.contains(path, type, watcher));
-  }
-
-  override remove(path: string, type: WatcherType, watcher: Watcher): boolean {
-    return this.#events.finds(() => super.remove(path, type, watcher));
+    this.data = new BudgetedManager(tree, onGrowth);
+    this.children = new BudgetedManager(tree, onGrowth);
   }
 
   /** The memory of the tables of watched paths, which belongs to no single watcher. */
@@ -77,14 +52,12 @@ export class BudgetedWatches extends TreeWatches {
 
 class BudgetedManager extends WatchManager {
   readonly #tree: DataTree;
-  readonly #events: EventQueue;
   readonly #onGrowth: (watcher: Watcher) => void;
   #addedCount = 0;
 
-  constructor(tree: DataTree, events: EventQueue, onGrowth: (watcher: Watcher) => void) {
+  constructor(tree: DataTree, onGrowth: (watcher: Watcher) => void) {
     super();
     this.#tree = tree;
-    this.#events = events;
     this.#onGrowth = onGrowth;
   }
 
@@ -94,11 +67,6 @@ class BudgetedManager extends WatchManager {
     mode: number = WatchMode.standard,
   ): void {
     if (watcher.isClosed) return;
-    if (mode !== WatchMode.standard) this.#events.persistentWatchers.add(watcher);
-    if (this.#events.isBehind) {
-      this.#events.push(() => this.add(path, watcher, mode), path.length);
-      return;
-    }
     // The root is also stored under "".
     const treePath = path && this.#tree.get(path)?.path;
     super.add(keyIn(this.entries(), path) ?? treePath ?? path, watcher, mode);

@@ -10,7 +10,6 @@
 import type { Connection } from '#00-introduction/world.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { ClientLimits } from '#07-standalone-startup/back-pressure/client-limits.js';
-import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 import { ReplyBudget } from '#07-standalone-startup/back-pressure/reply-budget.js';
 import type { RequestSender } from '#07-standalone-startup/back-pressure/request-budget.js';
 import type { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
@@ -29,12 +28,10 @@ const SIMPLE_OPCODES: readonly number[] = [
   OpCode.create2,
   OpCode.delete,
 ];
-const PING_BYTES = 8;
 
 interface ControlledCnxn extends RequestSender {
   /** Its next frame must wait for the handshake or for authentication. */
   readonly isSuspended: boolean;
-  readonly session: unknown;
   readonly receivedMs: number;
   readonly output: Pick<CnxnOutput, 'unsentBytes'>;
   resumeIfReady(): void;
@@ -49,7 +46,6 @@ export class FlowControl {
   private readonly parser: RequestParser;
   private readonly limits: ClientLimits | null;
   private readonly timeShare: TimeShare;
-  private readonly events: EventQueue;
   /** The rest of an interrupted chunk is read even if the server is overloaded, as it would have been at once. */
   private isTurnDue = false;
   private chargedUntilMs = 0;
@@ -60,14 +56,13 @@ export class FlowControl {
     connection: Connection,
     parser: RequestParser,
     limits: ClientLimits | null,
-    { timeShare, events }: { readonly timeShare: TimeShare; readonly events: EventQueue },
+    timeShare: TimeShare,
   ) {
     this.cnxn = cnxn;
     this.connection = connection;
     this.parser = parser;
     this.limits = limits;
     this.timeShare = timeShare;
-    this.events = events;
   }
 
   /** Whether waiting reads have reserved the remaining room for replies. */
@@ -83,8 +78,8 @@ export class FlowControl {
 
   /** Whether the connection may read another frame now. If not, it resumes in a later turn. */
   keepsTurn(): boolean {
-    const frameBytes = this.timeShare.isUsedUp || this.events.isBehind ? this.parser.nextFrameBytes : null;
-    if (frameBytes === null || this.mayGoAhead(frameBytes)) return true;
+    const frameBytes = this.timeShare.isUsedUp ? this.parser.nextFrameBytes : null;
+    if (frameBytes === null || isBrief(this.chargedUntilMs - this.cnxn.receivedMs, frameBytes)) return true;
     this.isWaitingForTurn = true;
     this.timeShare.wait(() => {
       this.isWaitingForTurn = false;
@@ -93,12 +88,6 @@ export class FlowControl {
       this.isTurnDue = false;
     });
     return false;
-  }
-
-  private mayGoAhead(frameBytes: number): boolean {
-    const { session, output, receivedMs } = this.cnxn;
-    if (this.events.isBehind && session && (frameBytes > PING_BYTES || output.unsentBytes > 0)) return false;
-    return !this.timeShare.isUsedUp || isBrief(this.chargedUntilMs - receivedMs, frameBytes);
   }
 
   /** @returns true if this call started a pause */

@@ -9,6 +9,7 @@
 import type { Address, World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Watcher } from '#02-watch/watch-manager.js';
+import type { BudgetedWatches } from '#07-standalone-startup/back-pressure/budgeted-watches.js';
 import type { RequestChain } from '#12-request-processors/request-chain.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -35,17 +36,9 @@ export interface MemoryHolder extends Watcher {
   close(): void;
 }
 
-interface BudgetedWatches {
-  readonly tableBytes: number;
-  bytesOf(watcher: Watcher): number;
-  removeWatcher(watcher: Watcher): void;
-  removeInSlices(watcher: Watcher): Iterable<void>;
-}
-
 interface BudgetedServer {
   readonly tree: DataTree;
   readonly watches: BudgetedWatches;
-  readonly cnxns: { readonly events: { readonly sizeBytes: number } };
   readonly chain: Pick<RequestChain, 'sessions' | 'localSessions'>;
 }
 
@@ -135,8 +128,8 @@ export class MemoryBudget {
   private get limitBytes(): number {
     const { server, heapBytes } = this;
     const storedBytes = server ? treeBytesOf(server.tree) + SESSION_BYTES * sessionCountOf(server) : 0;
-    const queuedBytes = (server?.cnxns.events.sizeBytes ?? 0) + (this.log.unsentBytes ?? 0);
-    return Math.max(MIN_BUDGET * heapBytes, USABLE_HEAP * heapBytes - storedBytes - queuedBytes);
+    const logBytes = this.log.unsentBytes ?? 0;
+    return Math.max(MIN_BUDGET * heapBytes, USABLE_HEAP * heapBytes - storedBytes - logBytes);
   }
 }
 

@@ -45,7 +45,7 @@ export class SendQueue {
   }
 
   clear(): void {
-    while (this.chunks.length > 0) this.dequeue();
+    while (this.chunks.length > 0) this.dequeue(Number.POSITIVE_INFINITY);
   }
 
   /** Coalesces small chunks, since a system call for each would cost more than the copy. */
@@ -62,7 +62,7 @@ export class SendQueue {
     return Buffer.concat(parts);
   }
 
-  dequeue(maxBytes = Number.POSITIVE_INFINITY): Uint8Array {
+  private dequeue(maxBytes: number): Uint8Array {
     const chunk = this.chunks.peek() as Uint8Array;
     const part = chunk.subarray(this.headOffsetBytes, this.headOffsetBytes + maxBytes);
     this.lengthBytes -= part.length;
@@ -72,7 +72,6 @@ export class SendQueue {
       this.memory.release(chunk);
       this.headOffsetBytes = 0;
     }
-    // The budget recognizes a shared chunk by its identity.
-    return part.length === chunk.length ? chunk : part;
+    return part;
   }
 }

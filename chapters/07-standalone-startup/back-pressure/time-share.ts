@@ -14,7 +14,7 @@ const MAX_SHORT_FRAME_BYTES = 0x1000;
 export class TimeShare {
   isUsedUp = false;
   /** Adds up over quiet turns too, because noticing the end of each would cost more than a needless pause. */
-  spentMs = 0;
+  private spentMs = 0;
   private readonly clock: Clock;
   private readonly waiting = new Fifo<() => void>();
 
@@ -44,7 +44,7 @@ export class TimeShare {
     this.wait(() => this.run(step));
   }
 
-  /** Queues work for a later turn. Call it only while this one is used up, or a long job is waiting. */
+  /** Queues work for a later turn. Call it only while this one is used up. */
   wait(run: () => void): void {
     this.waiting.push(run);
   }

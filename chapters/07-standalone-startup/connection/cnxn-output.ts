@@ -19,7 +19,6 @@ const CHUNK_OVERHEAD_BYTES = 160;
 
 // A reply frame starts with its length, xid, zxid and error code.
 export const LENGTH_BYTES = 4;
-export const XID_OFFSET = 4;
 export const ZXID_OFFSET = 8;
 export const ERROR_OFFSET = 16;
 export const REPLY_HEADER_BYTES = 20;
@@ -38,8 +37,6 @@ export class CnxnOutput {
   private buffered: ReplyArchive | null = null;
   /** Most connections never need one. */
   private queue: SendQueue | null = null;
-  /** The replies that wait in the `EventQueue`. */
-  private held: SendQueue | null = null;
   private endsWhenSent = false;
   private isDiscarding = false;
 
@@ -64,9 +61,9 @@ export class CnxnOutput {
     return this.buffered !== null && this.buffered.lengthBytes > threshold(FLUSH_ABOVE_BYTES);
   }
 
-  /** Output that is held back, or flushed and waiting for the client to read it. */
+  /** Flushed output that is waiting for the client to read it. */
   get unsentBytes(): number {
-    return this.connection.unsentBytes + (this.queue?.lengthBytes ?? 0) + (this.held?.lengthBytes ?? 0);
+    return this.connection.unsentBytes + (this.queue?.lengthBytes ?? 0);
   }
 
   /** The memory that the output takes, except for the contents of queued chunks, which the budget counts itself. */
@@ -96,28 +93,12 @@ export class CnxnOutput {
     return payloadBytes;
   }
 
-  /** Takes back the frame that has just ended. @returns a function that appends it again, unless it was discarded */
-  holdFrame(): () => boolean {
-    this.held ??= new SendQueue(this.connection, this.memory);
-    const { held } = this;
-    const chunks = this.isDiscarding ? [] : [...this.archive.chunks(this.frameStart)];
-    for (const chunk of chunks) held.push(chunk);
-    this.truncateFrame(0);
-    const count = chunks.length;
-    return () => {
-      if (this.isDiscarding) return false;
-      this.frameStart = this.archive.position;
-      for (let i = 0; i < count; i++) this.archive.writeImmutable(held.dequeue());
-      return true;
-    };
-  }
-
   /** Writes the buffered output to the socket or the send queue. */
   flush(isClosing: boolean): void {
     this.isFlushScheduled = false;
     const archive = this.buffered;
     if (archive === null) return;
-    const isBlocked = this.unsentBytes > (this.held?.lengthBytes ?? 0);
+    const isBlocked = this.unsentBytes > 0;
     // Until the socket drains, output collects in one archive. An archive for each small event would waste most of its memory.
     if (isBlocked && !this.needsFlushNow && !isClosing) return;
     this.buffered = null;
@@ -146,7 +127,6 @@ export class CnxnOutput {
   discard(): void {
     this.isDiscarding = true;
     this.queue?.clear();
-    this.held?.clear();
   }
 
   private enqueue(archive: ReplyArchive): void {

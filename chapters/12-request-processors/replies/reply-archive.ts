@@ -57,17 +57,14 @@ export class ReplyArchive extends BinaryOutputArchive {
     while (this.lengthBytes > lengthBytes) this.referencedBytes -= (this.references.pop() as Reference).bytes.length;
   }
 
-  /** Everything that was written, in order, or only the last frame. The archive can be reused afterward. */
-  *chunks(frameStart: number | null = null): IterableIterator<Uint8Array> {
-    const from = frameStart ?? 0;
-    const copied = Buffer.from(this.bytes().subarray(from));
+  /** Everything that was written, in order. The archive can be reused afterward. */
+  *chunks(): IterableIterator<Uint8Array> {
+    const copied = Buffer.from(this.bytes());
     let start = 0;
     for (const { position, bytes } of this.references) {
-      // A frame starts with copied bytes, so a reference at its start ends the previous one.
-      if (frameStart !== null && position <= frameStart) continue;
-      if (position - from > start) yield copied.subarray(start, position - from);
+      if (position > start) yield copied.subarray(start, position);
       yield bytes;
-      start = position - from;
+      start = position;
     }
     if (copied.length > start) yield copied.subarray(start);
   }

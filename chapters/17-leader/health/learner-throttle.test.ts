@@ -14,8 +14,7 @@ const PACKETS = {
 
 function fullThrottle() {
   const simulation = new Simulation({ seed: 1 });
-  const events = { isBehind: false, onCaughtUp: null as (() => void) | null };
-  const owner = { forwardedBytes: FORWARDED_BUDGET_BYTES, isLogBehind: false, events };
+  const owner = { forwardedBytes: FORWARDED_BUDGET_BYTES, isLogBehind: false };
   const processed: [string, LearnerPacket['type']][] = [];
   const processPacket = ({ isFollower }: ThrottledLearner, { type }: LearnerPacket) =>
     processed.push([isFollower ? 'follower' : 'observer', type]);
@@ -41,7 +40,7 @@ function fullThrottle() {
     throttle.onCommit();
     return simulation.runFor(1);
   };
-  return { simulation, events, processed, commitAll, follower: learner('follower'), observer: learner('observer') };
+  return { simulation, processed, commitAll, follower: learner('follower'), observer: learner('observer') };
 }
 
 test('ACKs overtake, the other packets keep their order, and learners take turns', async () => {
@@ -55,18 +54,6 @@ test('ACKs overtake, the other packets keep their order, and learners take turns
     ['observer', PacketType.request],
     ['follower', PacketType.revalidate],
   ]);
-});
-
-test('requests keep waiting if the commit that makes room leaves watch events behind', async () => {
-  const { simulation, events, processed, commitAll, follower } = fullThrottle();
-  follower.send('request');
-  events.isBehind = true;
-  await commitAll();
-  expect(processed, 'a request overtook the events').toEqual([]);
-  events.isBehind = false;
-  events.onCaughtUp?.();
-  await simulation.runFor(1);
-  expect(processed, 'no commit follows the last event, so it must wake the throttle').toHaveLength(1);
 });
 
 test('the requests of a closed connection are discarded', async () => {

@@ -1,7 +1,6 @@
 /**
  * Back-pressure by bytes on the writes that learners forward. A proposal takes several times its size in memory, so
- * requests beyond the budget wait here, undecoded, and the learners take turns as commits make room. They also
- * wait while the leader's watch events are behind, as the requests of its own clients do.
+ * requests beyond the budget wait here, undecoded, and the learners take turns as commits make room.
  *
  * The leader cannot simply stop reading: the ACKs that would make room arrive behind the requests. It pauses a learner
  * only when that learner's queue is long, and reads on from a follower if nothing commits without it.
@@ -9,7 +8,6 @@
  * Invariant: a learner's REQUEST and REVALIDATE packets keep their order. Only ACKs and PINGs overtake them.
  */
 import type { Clock, Timer } from '#00-introduction/world.js';
-import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 import { CATCH_UP_BUDGET_BYTES } from '#07-standalone-startup/back-pressure/request-budget.js';
 import { forwardedSizeBytes } from '#12-request-processors/request.js';
 import type { LeaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
@@ -34,7 +32,6 @@ interface Backlog {
   readonly forwardedBytes: number;
   /** Changes only with a commit. */
   readonly isLogBehind: boolean;
-  readonly events: Pick<EventQueue, 'isBehind' | 'onCaughtUp'>;
 }
 
 interface PacketProcessor<L> {
@@ -90,7 +87,6 @@ export class LearnerThrottle<L extends ThrottledLearner> {
     queue.packets.push(packet);
     queue.sizeBytes += queuedBytes(packet);
     this.pauseOrResume(learner, queue);
-    this.waitForEvents();
     return true;
   }
 
@@ -106,8 +102,8 @@ export class LearnerThrottle<L extends ThrottledLearner> {
   }
 
   private get isFull(): boolean {
-    const { events, forwardedBytes, isLogBehind } = this.backlog;
-    return events.isBehind || forwardedBytes >= threshold(isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES);
+    const { forwardedBytes, isLogBehind } = this.backlog;
+    return forwardedBytes >= threshold(isLogBehind ? CATCH_UP_BUDGET_BYTES : FORWARDED_BUDGET_BYTES);
   }
 
   private mustWait(learner: L, { type }: LearnerPacket): boolean {
@@ -127,13 +123,6 @@ export class LearnerThrottle<L extends ThrottledLearner> {
       if (!learner.channel.isClosed) this.takeTurn(learner, queue);
     }
     for (const [learner, queue] of this.queues) this.pauseOrResume(learner, queue);
-    this.waitForEvents();
-  }
-
-  /** No commit may follow the last event, so that has to make room too. */
-  private waitForEvents(): void {
-    const { events } = this.backlog;
-    if (events.isBehind) events.onCaughtUp = () => this.onCommit();
   }
 
   private takeTurn(learner: L, queue: LearnerQueue): void {

@@ -1,6 +1,5 @@
 /** Zoowalk only: counts the bytes of the leader's uncommitted writes, on which back-pressure and the stall checks depend. */
 
-import type { EventQueue } from '#07-standalone-startup/back-pressure/event-queue.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { Request } from '#12-request-processors/request.js';
 import type { MemberLog } from '#29-zab/member/member-log.js';
@@ -16,10 +15,6 @@ export class ProposalBacklog {
   constructor(zkServer: ZooKeeperServer, log: MemberLog) {
     this.zkServer = zkServer;
     this.log = log;
-  }
-
-  get events(): EventQueue {
-    return this.zkServer.cnxns.events;
   }
 
   get isLogBehind(): boolean {
