@@ -28,20 +28,14 @@ import { RequestParser } from '#07-standalone-startup/back-pressure/request-pars
 import type { TimeShare } from '#07-standalone-startup/back-pressure/time-share.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { CnxnAuth } from '#07-standalone-startup/connection/cnxn-auth.js';
-import {
-  CnxnOutput,
-  ERROR_OFFSET,
-  LENGTH_BYTES,
-  REPLY_HEADER_BYTES,
-  ZXID_OFFSET,
-} from '#07-standalone-startup/connection/cnxn-output.js';
+import { CnxnOutput, LENGTH_BYTES } from '#07-standalone-startup/connection/cnxn-output.js';
 import { CnxnStats } from '#07-standalone-startup/connection/cnxn-stats.js';
 import { answerFourLetterWord } from '#07-standalone-startup/connection/four-letter-reply.js';
 import type { FourLetterResponse, MonitoredConnection } from '#07-standalone-startup/connection/four-letter-words.js';
 import type { OutputPool } from '#07-standalone-startup/connection/output-pool.js';
 import { connectResponse } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
-import { forwardedSizeBytes, type Request, type Requester } from '#12-request-processors/request.js';
+import type { Request, Requester } from '#12-request-processors/request.js';
 import { RequestOrder } from '#12-request-processors/request-order.js';
 import type { ServerStats } from '#12-request-processors/stats/server-stats.js';
 import { formatAddress } from '#runtime/network-error.js';
@@ -138,7 +132,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.parser = new RequestParser(this, server.config.juteMaxBufferBytes);
     this.input = new BinaryInputArchive(NO_BYTES, 0, 0, server.maxElementBytes);
     this.output = new CnxnOutput(connection, cnxns.outputPool, cnxns.memory);
-    this.flow = new FlowControl(this, connection, this.parser, server.limits, cnxns.timeShare);
+    this.flow = new FlowControl(this, connection, this.parser, server.limits, cnxns);
   }
 
   get remote(): Connection['remote'] {
@@ -155,11 +149,6 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   get outstanding(): number {
     return this.order.length + this.throttledCount;
-  }
-
-  /** A parser's buffer grows by doubling, and a character can take two bytes. */
-  get heldBytes(): number {
-    return 2 * forwardedSizeBytes(this.parser.bufferedBytes, this.auth.identities) + this.output.heldBytes;
   }
 
   get isReading(): boolean {
@@ -183,7 +172,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
       this.parser.saveRemainder();
       // An idle connection must not keep its last request in memory.
       this.input.reset(NO_BYTES, 0, 0);
-      this.pauseIfNeeded();
+      this.flow.pauseIfNeeded();
     } catch (error) {
       this.handleReadError(error);
     }
@@ -208,9 +197,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     const { xid, type } = RequestHeader.read(this.input);
     const isAnswered = this.auth.intercept(xid, type, this.input);
     if (!isAnswered) this.server.submit(this, this.session, xid, type, this.input, end - start);
-    this.flow.chargeTime(type);
-    // Reads that wait behind a write reserve room for their replies, and can use it up in the middle of a chunk.
-    if (this.flow.isFullyReserved) this.pauseIfNeeded();
+    this.flow.afterRequest(type);
   }
 
   private handleReadError(error: unknown): void {
@@ -228,10 +215,6 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
       `closing connection of ${clientLabel} at ${formatAddress(this.remote)}: ${error.message}`,
     );
     this.close();
-  }
-
-  private pauseIfNeeded(): void {
-    if (!this.isClosing && this.flow.tryPause()) this.cnxns.onPaused(this);
   }
 
   /** @returns false if the connection is still paused */
@@ -280,21 +263,11 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   /** The caller writes the body to the archive. `endReply` then fills in the rest of the header. */
   beginReply(xid: number): BinaryOutputArchive {
-    const archive = this.output.beginFrame();
-    archive.writeInt(xid);
-    archive.writeLongNumber(0);
-    archive.writeInt(0);
-    return archive;
+    return this.output.beginReply(xid);
   }
 
   endReply(zxid: Zxid, error: ErrorCode, isWatchEvent = false): void {
-    const { archive, frameStart } = this.output;
-    if (error !== ErrorCode.OK) {
-      this.output.truncateFrame(REPLY_HEADER_BYTES);
-      archive.patchInt(frameStart + ERROR_OFFSET, error);
-    }
-    archive.patchLong(frameStart + ZXID_OFFSET, zxid);
-    const sizeBytes = this.output.endFrame();
+    const sizeBytes = this.output.endReply(zxid, error);
     this.server.stats.recordResponseSize(sizeBytes, isWatchEvent);
     this.sendFrame();
   }
@@ -302,17 +275,6 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
   onReplied(request: Request, lastZxid: Zxid): void {
     if (request.reservation) this.flow.replyBudget.release(request.reservation);
     this.stats.onReplied(request, lastZxid);
-  }
-
-  reserveOutput(bytes: number): () => void {
-    this.flow.replyBudget.reservedBytes += bytes;
-    this.server.limits?.requestBudget.addUnlogged(bytes);
-    this.pauseIfNeeded();
-    return () => {
-      this.flow.replyBudget.reservedBytes -= bytes;
-      this.server.limits?.requestBudget.addUnlogged(-bytes);
-      this.resumeIfReady();
-    };
   }
 
   /** Sends a watch event. */
@@ -328,7 +290,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     this.stats.countSent();
     if (this.output.needsFlushNow) {
       this.flush();
-      this.pauseIfNeeded();
+      this.flow.pauseIfNeeded();
     } else this.cnxns.scheduleFlush(this);
   }
 
@@ -372,11 +334,8 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   /** Called when the socket has closed, whichever side closed it. */
   closed(error: Error | null = null): void {
-    if (this.flow.isWaitingForTurn) {
-      // Requests that arrived before the close still run, as they would have without the wait.
-      this.cnxns.timeShare.wait(() => this.closed(error));
-      return;
-    }
+    // Requests that arrived before the close still run.
+    if (this.flow.deferIfWaiting(() => this.closed(error))) return;
     // A load balancer's health check connects and then resets the connection.
     const isProbe = error !== null && this.session === null;
     if (!this.isClosing && !isProbe) this.server.stats.connectionsDropped++;

@@ -28,8 +28,8 @@ export interface Requester extends Watcher {
   /** Records monitoring statistics after a reply is written. `lastZxid` is the server's last zxid at that time. */
   onReplied(request: Request, lastZxid: Zxid): void;
 
-  /** Counts bytes as unread output, for back-pressure, until the returned function is called. */
-  reserveOutput?(bytes: number): () => void;
+  /** Back-pressure. It counts the bytes as unread output until the returned function is called. */
+  readonly flow?: { reserveOutput(bytes: number): () => void };
 
   /** Completes the handshake once the new session is durable. */
   finishSessionInit(session: Session): void;

@@ -206,9 +206,9 @@ steps:
         - { at: 244 lengthBuffer, note: 'The length, 34, gets a buffer of its own, so nothing is backpatched.' }
       folds: [{ at: 201 cache, lines: 18 }, { at: 240 serverStats, lines: 4 }, { at: 245 rewind, lines: 11 }]
     ours:
-      file: 07-standalone-startup/server-cnxn.ts
-      at: ServerCnxn.endReply
-      calls: output.endFrame
+      file: 07-standalone-startup/connection/cnxn-output.ts
+      at: CnxnOutput.endReply
+      calls: this.endFrame
       show: { length: archive.position - frameStart - 4, zxid: zxid }
       when: { length: '34' }
     difference: Zoowalk writes the reply directly into the connection's one output buffer, and backpatches its length.

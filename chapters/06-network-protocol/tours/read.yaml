@@ -233,9 +233,9 @@ steps:
         - { at: 225 cache, note: 'The header differs for each reply, but readers of one znode can share the body.' }
         - { at: 250 lengthBuffer, lines: 2, note: "The caller adds these buffers and the body's to `outgoingBuffers`." }
     ours:
-      file: 07-standalone-startup/server-cnxn.ts
-      at: ServerCnxn.endReply
-      calls: output.endFrame
+      file: 07-standalone-startup/connection/cnxn-output.ts
+      at: CnxnOutput.endReply
+      calls: this.endFrame
       show: { length: archive.position - frameStart - 4, zxid: zxid }
       when: { length: '97' }
       marks: [{ at: patchLong }]

@@ -32,20 +32,26 @@ const SIMPLE_OPCODES: readonly number[] = [
 interface ControlledCnxn extends RequestSender {
   /** Its next frame must wait for the handshake or for authentication. */
   readonly isSuspended: boolean;
+  readonly isClosing: boolean;
   readonly receivedMs: number;
   readonly output: Pick<CnxnOutput, 'unsentBytes'>;
   resumeIfReady(): void;
 }
 
+interface Scheduler {
+  readonly timeShare: TimeShare;
+  onPaused(cnxn: ControlledCnxn): void;
+}
+
 export class FlowControl {
   isPaused = false;
-  isWaitingForTurn = false;
   readonly replyBudget = new ReplyBudget();
   private readonly cnxn: ControlledCnxn;
   private readonly connection: Connection;
   private readonly parser: RequestParser;
   private readonly limits: ClientLimits | null;
-  private readonly timeShare: TimeShare;
+  private readonly cnxns: Scheduler;
+  private isWaitingForTurn = false;
   /** The rest of an interrupted chunk is read even if the server is overloaded, as it would have been at once. */
   private isTurnDue = false;
   private chargedUntilMs = 0;
@@ -56,32 +62,29 @@ export class FlowControl {
     connection: Connection,
     parser: RequestParser,
     limits: ClientLimits | null,
-    timeShare: TimeShare,
+    cnxns: Scheduler,
   ) {
     this.cnxn = cnxn;
     this.connection = connection;
     this.parser = parser;
     this.limits = limits;
-    this.timeShare = timeShare;
+    this.cnxns = cnxns;
   }
 
-  /** Whether waiting reads have reserved the remaining room for replies. */
-  get isFullyReserved(): boolean {
-    return this.replyBudget.reservedBytes > 0 && this.isFull;
-  }
-
-  /** Call after each request. The simplest ones are timed in groups, because reading the clock would slow them down. */
-  chargeTime(opcode: number): void {
-    if (SIMPLE_OPCODES.includes(opcode) && ++this.simpleRequests % TIMED_GROUP !== 0) return;
-    this.chargedUntilMs = this.timeShare.chargeSince(Math.max(this.chargedUntilMs, this.cnxn.receivedMs));
+  afterRequest(opcode: number): void {
+    // The simplest requests are timed in groups, because reading the clock would slow them down.
+    if (!SIMPLE_OPCODES.includes(opcode) || ++this.simpleRequests % TIMED_GROUP === 0)
+      this.chargedUntilMs = this.cnxns.timeShare.chargeSince(Math.max(this.chargedUntilMs, this.cnxn.receivedMs));
+    // Reads that wait behind a write reserve room for their replies, and can use it up in the middle of a chunk.
+    if (this.replyBudget.reservedBytes > 0 && this.isFull) this.pauseIfNeeded();
   }
 
   /** Whether the connection may read another frame now. If not, it resumes in a later turn. */
   keepsTurn(): boolean {
-    const frameBytes = this.timeShare.isUsedUp ? this.parser.nextFrameBytes : null;
+    const frameBytes = this.cnxns.timeShare.isUsedUp ? this.parser.nextFrameBytes : null;
     if (frameBytes === null || isBrief(this.chargedUntilMs - this.cnxn.receivedMs, frameBytes)) return true;
     this.isWaitingForTurn = true;
-    this.timeShare.wait(() => {
+    this.cnxns.timeShare.wait(() => {
       this.isWaitingForTurn = false;
       this.isTurnDue = true;
       this.cnxn.resumeIfReady();
@@ -90,14 +93,31 @@ export class FlowControl {
     return false;
   }
 
-  /** @returns true if this call started a pause */
-  tryPause(): boolean {
+  /** If the connection is waiting for its turn, queues `run` behind it. @returns whether it did */
+  deferIfWaiting(run: () => void): boolean {
+    if (this.isWaitingForTurn) this.cnxns.timeShare.wait(run);
+    return this.isWaitingForTurn;
+  }
+
+  /** Counts audit records as the connection's unread replies, until the returned function is called. */
+  reserveOutput(bytes: number): () => void {
+    this.replyBudget.reservedBytes += bytes;
+    this.limits?.requestBudget.addUnlogged(bytes);
+    this.pauseIfNeeded();
+    return () => {
+      this.replyBudget.reservedBytes -= bytes;
+      this.limits?.requestBudget.addUnlogged(-bytes);
+      this.cnxn.resumeIfReady();
+    };
+  }
+
+  pauseIfNeeded(): void {
     const wasPaused = this.isPaused;
-    if (!wasPaused && !this.mustPause()) return false;
+    if (this.cnxn.isClosing || (!wasPaused && !this.mustPause())) return;
     this.isPaused = true;
     // Keep buffering a slow reader's input for a while without processing it, so that its pings keep the session alive.
     if (!this.isFull || this.parser.bufferedBytes > threshold(MAX_BUFFERED_BYTES)) this.connection.pause();
-    return !wasPaused;
+    if (!wasPaused) this.cnxns.onPaused(this.cnxn);
   }
 
   /** @returns false if there is still a reason to pause */

@@ -9,7 +9,9 @@
 import type { Address, World } from '#00-introduction/world.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
 import type { Watcher } from '#02-watch/watch-manager.js';
+import type { Identities } from '#03-acl/access-control.js';
 import type { BudgetedWatches } from '#07-standalone-startup/back-pressure/budgeted-watches.js';
+import { forwardedSizeBytes } from '#12-request-processors/request.js';
 import type { RequestChain } from '#12-request-processors/request-chain.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -28,9 +30,9 @@ const SESSION_BYTES = 400;
 export interface MemoryHolder extends Watcher {
   readonly remote: Address;
   readonly isClosed: boolean;
-  /** What it holds, except for its watches and the chunks that it has retained. */
-  readonly heldBytes: number;
-  readonly output: { readonly unsentBytes: number };
+  readonly parser: { readonly bufferedBytes: number };
+  readonly auth: { readonly identities: Identities };
+  readonly output: { readonly heldBytes: number; readonly unsentBytes: number };
   /** Its share of the budget at the last `update`. */
   chargedBytes: number;
   close(): void;
@@ -62,7 +64,7 @@ export class MemoryBudget {
   /** Call after a connection has taken or released memory. This may close any connection, including that one. */
   update(holder: MemoryHolder): void {
     this.usedBytes -= holder.chargedBytes;
-    holder.chargedBytes = (holder.isClosed ? 0 : holder.heldBytes) + (this.server?.watches.bytesOf(holder) ?? 0);
+    holder.chargedBytes = (holder.isClosed ? 0 : heldBytesOf(holder)) + (this.server?.watches.bytesOf(holder) ?? 0);
     this.usedBytes += holder.chargedBytes;
     if (!holder.isClosed) this.enforce();
     else if (holder.chargedBytes > 0 && this.server) this.removalOf(holder, this.server.watches);
@@ -134,6 +136,10 @@ export class MemoryBudget {
 }
 
 const ADVICE = 'If the clients need this much, raise --max-old-space-size in NODE_OPTIONS';
+
+/** Without watches and retained chunks. A parser's buffer grows by doubling, and a character can take two bytes. */
+const heldBytesOf = ({ parser, auth, output }: MemoryHolder): number =>
+  2 * forwardedSizeBytes(parser.bufferedBytes, auth.identities) + output.heldBytes;
 
 const totalBytesOf = ({ chargedBytes, output }: MemoryHolder): number => chargedBytes + output.unsentBytes;
 

@@ -3,6 +3,8 @@
  * them to the socket in one write. If the client reads slowly, they wait in a `SendQueue`.
  */
 import type { Connection } from '#00-introduction/world.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
 import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-budget.js';
 import { SendQueue } from '#07-standalone-startup/back-pressure/send-queue.js';
 import type { OutputPool } from '#07-standalone-startup/connection/output-pool.js';
@@ -19,13 +21,13 @@ const CHUNK_OVERHEAD_BYTES = 160;
 
 // A reply frame starts with its length, xid, zxid and error code.
 export const LENGTH_BYTES = 4;
-export const ZXID_OFFSET = 8;
-export const ERROR_OFFSET = 16;
-export const REPLY_HEADER_BYTES = 20;
+const ZXID_OFFSET = 8;
+const ERROR_OFFSET = 16;
+const REPLY_HEADER_BYTES = 20;
 
 export class CnxnOutput {
   /** The archive's `position` and `lengthBytes` at the start of the current frame. */
-  frameStart = 0;
+  private frameStart = 0;
   private lengthBeforeFrameBytes = 0;
   isFlushScheduled = false;
   /** Sends the next piece of a long reply to a four-letter word. @returns true if the socket has room for another */
@@ -47,7 +49,7 @@ export class CnxnOutput {
   }
 
   /** The archive that holds the current frame. */
-  get archive(): ReplyArchive {
+  private get archive(): ReplyArchive {
     this.buffered ??= this.pool.acquire();
     return this.buffered;
   }
@@ -80,17 +82,32 @@ export class CnxnOutput {
     return archive;
   }
 
-  /** @param keptBytes includes the length prefix */
-  truncateFrame(keptBytes: number): void {
-    this.archive.truncate(this.frameStart + keptBytes, this.lengthBeforeFrameBytes + keptBytes);
-  }
-
   /** Fills in the length prefix. @returns that length */
   endFrame(): number {
     const { archive } = this;
     const payloadBytes = archive.lengthBytes - this.lengthBeforeFrameBytes - LENGTH_BYTES;
     archive.patchInt(this.frameStart, payloadBytes);
     return payloadBytes;
+  }
+
+  /** Starts a frame with a reply's header, whose zxid and error code are not known yet. */
+  beginReply(xid: number): ReplyArchive {
+    const archive = this.beginFrame();
+    archive.writeInt(xid);
+    archive.writeLongNumber(0);
+    archive.writeInt(0);
+    return archive;
+  }
+
+  /** Completes the header, and discards the body after an error. @returns the frame's length */
+  endReply(zxid: Zxid, error: ErrorCode): number {
+    const { archive, frameStart } = this;
+    if (error !== ErrorCode.OK) {
+      archive.truncate(frameStart + REPLY_HEADER_BYTES, this.lengthBeforeFrameBytes + REPLY_HEADER_BYTES);
+      archive.patchInt(frameStart + ERROR_OFFSET, error);
+    }
+    archive.patchLong(frameStart + ZXID_OFFSET, zxid);
+    return this.endFrame();
   }
 
   /** Writes the buffered output to the socket or the send queue. */

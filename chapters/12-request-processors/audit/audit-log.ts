@@ -52,7 +52,7 @@ const NODE_TYPES: ReadonlyMap<unknown, string> = new Map(
 
 /** The parts of a request that the audit log uses. */
 interface Request {
-  readonly requester: { reserveOutput?(bytes: number): () => void } | null;
+  readonly requester: { readonly flow?: { reserveOutput(bytes: number): () => void } } | null;
   readonly session: Session;
   readonly identities: Identities;
   readonly operation: { readonly opcode: number };
@@ -85,7 +85,7 @@ export class AuditLog {
     this.logSteps(request, result);
     // Java would block on a full pipe. Here the records wait in memory, and count as their connection's unread output.
     const queuedBytes = (this.log.unsentBytes ?? 0) - unsentBytes;
-    const release = queuedBytes > 0 && request.requester?.reserveOutput?.(queuedBytes);
+    const release = queuedBytes > 0 && request.requester?.flow?.reserveOutput(queuedBytes);
     if (release) this.log.afterSent?.(release);
   }
 
