@@ -9,7 +9,7 @@ import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { LearnerReconfig } from '#18-follower/extensions/learner-reconfig.js';
 import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
-import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { type EnsembleMember, initLimitMs, syncLimitMs } from '#29-zab/member/ensemble-member.js';
 import type { PendingTxns } from '#31-two-phase-commit-in-zookeeper/pending-txns.js';
 import { formatAddress } from '#runtime/network-error.js';
 
@@ -92,9 +92,7 @@ export class LeaderConnector {
     const limitTicks = quorumSettings.connectToLearnerMasterLimitTicks || quorumSettings.initLimitTicks;
     const deadlineMs = startMs + Math.max(...delaysMs) + limitTicks * serverConfig.tickTimeMs;
     // One of several networks may be down, so the other addresses must get their turn within the leader's initLimit.
-    const replyTimeoutMs =
-      (Math.min(quorumSettings.syncLimitTicks, quorumSettings.initLimitTicks / 2) * serverConfig.tickTimeMs) /
-      candidates.length;
+    const replyTimeoutMs = Math.min(syncLimitMs(this.member), initLimitMs(this.member) / 2) / candidates.length;
     await this.sleep(Math.min(...delaysMs));
     for (;;) {
       // The sleep may have ended early, by a rounding error or because of `stop`.
@@ -107,7 +105,7 @@ export class LeaderConnector {
       if (this.isStopped) channel.close();
       let replyDeadlineMs = Number.POSITIVE_INFINITY;
       try {
-        channel.setReadTimeoutMs((quorumSettings.syncLimitTicks * serverConfig.tickTimeMs) / candidates.length);
+        channel.setReadTimeoutMs(syncLimitMs(this.member) / candidates.length);
         await channel.connect(world.network, candidate.address);
         const remainingMs = deadlineMs - clock.monotonicMs();
         const timeoutMs = remainingMs > 0 ? Math.min(replyTimeoutMs, Math.ceil(remainingMs)) : replyTimeoutMs;

@@ -25,7 +25,7 @@ import type { LearnerBehavior } from '#18-follower/learner-role.js';
 import { LearnerZooKeeperServer, recordSyncTime } from '#18-follower/learner-zookeeper-server.js';
 import { encodePacket } from '#29-zab/channel/packet-codec.js';
 import { ChannelError, type QuorumChannel } from '#29-zab/channel/quorum-channel.js';
-import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
+import { type EnsembleMember, initLimitMs, type Role, syncLimitMs } from '#29-zab/member/ensemble-member.js';
 import { LogStalledError } from '#29-zab/member/member-log.js';
 import { acceptEpoch } from '#29-zab/new-epoch.js';
 import { PacketType, PROTOCOL_VERSION } from '#29-zab/quorum-packets.js';
@@ -90,7 +90,7 @@ export class Learner implements Role {
     // Phase 1, discovery: learn the new epoch, and promise never to follow a leader of an earlier one.
     const connection = await this.connector.connectToLeader((channel) => this.sendLearnerInfo(channel));
     const { masterId, channel } = connection;
-    channel.setReadTimeoutMs(member.quorumSettings.initLimitTicks * member.serverConfig.tickTimeMs);
+    channel.setReadTimeoutMs(initLimitMs(member));
     const epoch = await acceptEpoch(channel, member.epochs, lastZxid);
     // The leader is trusted with any size: its znodes may be larger than this server accepts from clients.
     channel.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
@@ -131,7 +131,7 @@ export class Learner implements Role {
       // which a follower sends once they are durable, as for any later proposal.
       for (const txn of pendingTxns.uncommitted) server.log.add(txn);
       member.world.log.info(`serving clients as ${this.behavior.mode}, in epoch ${epoch}`);
-      channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
+      channel.setReadTimeoutMs(syncLimitMs(member));
       await channel.readPackets(
         (packet) => {
           role.processPacket(packet);

@@ -17,6 +17,7 @@ import {
   type ValueType,
 } from '#07-standalone-startup/config/value-types.js';
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
+import { syncLimitMs } from '#29-zab/member/ensemble-member.js';
 
 /** `PEER_SETTINGS` documents each field and gives its zoo.cfg key. */
 export interface PeerConfig {
@@ -309,9 +310,7 @@ export function peerSettings(): readonly SettingSpec<unknown>[] {
 }
 
 /** The time that the handshakes on a connection between servers may take once TCP has connected. */
-export function quorumHandshakeTimeoutMs(
-  { quorumConnectionTimeoutMs, syncLimitTicks }: PeerConfig,
-  tickTimeMs: number,
-): number {
-  return quorumConnectionTimeoutMs > 0 ? quorumConnectionTimeoutMs : syncLimitTicks * tickTimeMs;
+export function quorumHandshakeTimeoutMs(peer: PeerConfig, tickTimeMs: number): number {
+  if (peer.quorumConnectionTimeoutMs > 0) return peer.quorumConnectionTimeoutMs;
+  return syncLimitMs({ quorumSettings: peer, serverConfig: { tickTimeMs } });
 }

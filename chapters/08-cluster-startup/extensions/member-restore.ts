@@ -8,6 +8,7 @@ import type { PeerConfiguration } from '#08-cluster-startup/config/configuration
 import type { StepDown } from '#08-cluster-startup/extensions/step-down.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
+import { initLimitMs } from '#29-zab/member/ensemble-member.js';
 import { EnsembleRestore, RestoreError } from '#29-zab/member/ensemble-restore.js';
 import type { Database } from '#32-storage/database.js';
 import { readBackup } from '#32-storage/restore/read-backup.js';
@@ -48,10 +49,10 @@ export class MemberRestore {
     // The state may have changed during the read.
     this.requireLeading();
     const restore = new EnsembleRestore(data);
-    const { server, peer: quorumSettings } = peer.configuration;
+    const { server: serverConfig, peer: quorumSettings } = peer.configuration;
     // This timeout only covers the election. Once the server has a role, the role's own timeouts apply.
     const scheduleElectionTimeout = (): Timer =>
-      peer.world.clock.schedule(quorumSettings.initLimitTicks * server.tickTimeMs, () => {
+      peer.world.clock.schedule(initLimitMs({ quorumSettings, serverConfig }), () => {
         if (peer.state === 'looking') this.abort('No leader was elected');
         else timer = scheduleElectionTimeout();
       });

@@ -3,7 +3,7 @@
  * and `initLimit` and `syncLimit`, typically 10 and 5 ticks. They decide only when a server gives up: safety depends on none.
  */
 import { CONNECT_RETRY_WINDOW_MS } from '#18-follower/leader-connector.js';
-import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { type EnsembleMember, initLimitMs, syncLimitMs } from '#29-zab/member/ensemble-member.js';
 
 export interface LeaderTimeouts {
   /** The leader steps down unless a quorum has synchronized within this time. */
@@ -31,15 +31,13 @@ export interface LeaderTimeouts {
   readonly listenBackoffMs: number;
 }
 
-export function leaderTimeouts({ serverConfig, quorumSettings }: EnsembleMember): LeaderTimeouts {
-  const { tickTimeMs } = serverConfig;
-  const initLimitMs = quorumSettings.initLimitTicks * tickTimeMs;
-  const syncLimitMs = quorumSettings.syncLimitTicks * tickTimeMs;
+export function leaderTimeouts(member: EnsembleMember): LeaderTimeouts {
+  const { tickTimeMs } = member.serverConfig;
   const pingIntervalMs = tickTimeMs / 2;
   return {
-    initLimitMs,
-    handshakeMs: initLimitMs + syncLimitMs,
-    syncLimitMs,
+    initLimitMs: initLimitMs(member),
+    handshakeMs: initLimitMs(member) + syncLimitMs(member),
+    syncLimitMs: syncLimitMs(member),
     pingIntervalMs,
     maxPingGapMs: 1.5 * pingIntervalMs,
     staleConnectionMs: 2 * pingIntervalMs,

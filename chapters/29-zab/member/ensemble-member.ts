@@ -92,3 +92,14 @@ export interface QuorumSettings {
   /** Whether a local session becomes global when it needs to. */
   readonly localSessionsUpgradingEnabled: boolean;
 }
+
+interface TickSettings {
+  readonly quorumSettings: Pick<QuorumSettings, 'initLimitTicks' | 'syncLimitTicks'>;
+  readonly serverConfig: Pick<ServerConfig, 'tickTimeMs'>;
+}
+
+export const initLimitMs = ({ quorumSettings, serverConfig }: TickSettings): number =>
+  quorumSettings.initLimitTicks * serverConfig.tickTimeMs;
+
+export const syncLimitMs = ({ quorumSettings, serverConfig }: TickSettings): number =>
+  quorumSettings.syncLimitTicks * serverConfig.tickTimeMs;

@@ -5,7 +5,7 @@
  * keep getting replies to their pings and requests while it is slow.
  */
 import { type BatchSettings, TunedSyncProcessor } from '#12-request-processors/flush/tuned-sync-processor.js';
-import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { type EnsembleMember, syncLimitMs } from '#29-zab/member/ensemble-member.js';
 import type { Database } from '#32-storage/database.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 import { threshold } from '#runtime/threshold.js';
@@ -40,7 +40,7 @@ export class MemberLog {
   constructor(member: EnsembleMember, settings: BatchSettings, callbacks: MemberLogCallbacks) {
     const { onLogged, onBatchDone = () => {}, onFailure } = callbacks;
     this.database = member.database;
-    this.syncLimitMs = member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs;
+    this.syncLimitMs = syncLimitMs(member);
     const process = (txn: LoggedTxn): void => {
       this.unloggedBytes -= txn.bytes.length;
       onLogged(txn);

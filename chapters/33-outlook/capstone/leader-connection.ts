@@ -10,7 +10,7 @@ import { receiveTxnsUntil } from '#16-leader-follower-sync/synchronization.js';
 import { LearnerRequestChain } from '#18-follower/learner-request-chain.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
 import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
-import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import { type EnsembleMember, initLimitMs, syncLimitMs } from '#29-zab/member/ensemble-member.js';
 import { createQuorumZooKeeperServer } from '#29-zab/member/quorum-zookeeper-server.js';
 import {
   type CommitAndActivatePacket,
@@ -71,7 +71,7 @@ export class LeaderConnection {
     const { channel, member } = this;
     let closeReason: unknown;
     try {
-      channel.setReadTimeoutMs(member.quorumSettings.initLimitTicks * member.serverConfig.tickTimeMs);
+      channel.setReadTimeoutMs(initLimitMs(member));
       await channel.connect(member.world.network, address);
       channel.setMaxPacketBytes(Number.MAX_SAFE_INTEGER);
       this.events.dispatch(() => {
@@ -150,7 +150,7 @@ export class LeaderConnection {
     member.onEpochEstablished(member.epochs.current);
     zkServer.start();
     member.world.log.info(`serving clients as follower, in epoch ${member.epochs.current}`);
-    channel.setReadTimeoutMs(member.quorumSettings.syncLimitTicks * member.serverConfig.tickTimeMs);
+    channel.setReadTimeoutMs(syncLimitMs(member));
   }
 
   // ------------------------------------------------------------------------------------------ the leader's packets
