@@ -37,7 +37,7 @@ test.each([1, 2, 3, 4, 5])(
       archive.reset();
       if (random.withProbability(0.3)) socket.unsentBytes = 0;
       queue.send();
-      expect(socket.unsentBytes).toBeLessThan(0x8_0000);
+      expect(socket.unsentBytes).toBeLessThanOrEqual(0x1_0000);
     }
     while (queue.lengthBytes > 0) {
       socket.unsentBytes = 0;

@@ -10,8 +10,8 @@ import type { MemoryBudget } from '#07-standalone-startup/back-pressure/memory-b
 import { Fifo } from '#runtime/fifo.js';
 import { threshold } from '#runtime/threshold.js';
 
-/** The maximum size of one write, and how much the socket may buffer before the queue waits for it to drain. */
-const WRITE_BYTES = 0x4_0000;
+/** The maximum size of one write. It may be a copy, which each of thousands of readers of the same znode then holds. */
+const WRITE_BYTES = 0x1_0000;
 
 export class SendQueue {
   /** Bytes not yet written to the socket. */
@@ -40,8 +40,7 @@ export class SendQueue {
 
   /** Writes until the queue is empty or the socket is full. Call it again when the socket has drained. */
   send(): void {
-    while (this.lengthBytes > 0 && this.connection.unsentBytes < threshold(WRITE_BYTES))
-      this.connection.write(this.nextWrite());
+    while (this.lengthBytes > 0 && this.connection.unsentBytes === 0) this.connection.write(this.nextWrite());
   }
 
   clear(): void {

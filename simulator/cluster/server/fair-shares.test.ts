@@ -236,6 +236,18 @@ test('unread replies with the same data count it once, and no longer once they h
   expect(logged('memory budget')).toEqual([]);
 });
 
+test.each([100_000, 300_000, 1_000_000])('200 slow readers of the same %i bytes fit into 16 MiB', async (sizeBytes) => {
+  const { zoo, other, open, logged } = await start();
+  await zoo.settle(other.create('/config', Buffer.alloc(sizeBytes)));
+  for (let i = 0; i < 200; i++) {
+    const reader = await open('reader');
+    reader.pause();
+    reader.send('getData', ...times(3, () => ({ path: '/config', watch: false })));
+  }
+  await zoo.simulation.runFor(100);
+  expect(logged('memory budget')).toEqual([]);
+});
+
 test('a long reply reaches the socket in parts, because TLS would keep an encrypted copy of all of it', async () => {
   const { zoo, server, other, open } = await start();
   await zoo.settle(other.create('/small', Buffer.alloc(250)));
@@ -244,7 +256,7 @@ test('a long reply reaches the socket in parts, because TLS would keep an encryp
   const write = vi.spyOn(connection, 'write');
   reader.send('multiRead', Array(10_000).fill({ type: OpCode.getData, record: { path: '/small', watch: false } }));
   await zoo.simulation.runUntil(() => reader.replies.length === 1);
-  expect(Math.max(...write.mock.calls.map(([bytes]) => bytes.length))).toBe(MIB / 4);
+  expect(Math.max(...write.mock.calls.map(([bytes]) => bytes.length))).toBe(MIB / 16);
 });
 
 test('a single request cannot add watches far beyond the budget', async () => {
