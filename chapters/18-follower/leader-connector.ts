@@ -112,7 +112,7 @@ export class LeaderConnector {
         replyDeadlineMs = clock.monotonicMs() + timeoutMs;
         channel.setReadTimeoutMs(timeoutMs);
         sendFirstPacket(channel);
-        const [reply] = (await channel.peekPacketsUntil(() => true)) as [QuorumPacket];
+        const reply = await channel.peekPacketsUntil(() => true);
         return { masterId: candidate.id, channel, reply };
       } catch (error) {
         if (!(error instanceof ChannelError) || this.isStopped) throw error;

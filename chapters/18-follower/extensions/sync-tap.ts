@@ -10,13 +10,15 @@ import type { MasterConnection } from '#18-follower/leader-connector.js';
 import { decodePacket } from '#29-zab/channel/packet-codec.js';
 import type { ChannelTap, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
-import { PacketType } from '#29-zab/quorum-packets.js';
+import { type LeaderPacket, PacketType } from '#29-zab/quorum-packets.js';
 
 export class SyncTap implements ChannelTap {
   /** Carries over into the broadcast phase. */
   readonly reconfig: LearnerReconfig;
   private readonly channel: QuorumChannel;
   private progress: ProgressReporter | null;
+  /** How many of the next packets `readAhead` has already followed. */
+  private peekedCount = 0;
 
   /** Watches the connection until `finish`. */
   constructor({ channel, reply }: MasterConnection, member: EnsembleMember, leaderId: ServerId) {
@@ -34,7 +36,11 @@ export class SyncTap implements ChannelTap {
    * such care, because it is installed only after NEWLEADER.
    */
   async readAhead(): Promise<void> {
-    await this.channel.peekPacketsUntil(({ type }) => type === PacketType.newLeader || type === PacketType.snap);
+    await this.channel.peekPacketsUntil((record) => {
+      this.follow(decodePacket(record, 'leader'));
+      this.peekedCount++;
+      return record.type === PacketType.newLeader || record.type === PacketType.snap;
+    });
   }
 
   onBytes(lengthBytes: number): void {
@@ -43,9 +49,14 @@ export class SyncTap implements ChannelTap {
 
   onPacket(record: QuorumPacket): void {
     const packet = decodePacket(record, 'leader');
-    if (packet.type === PacketType.newLeader) this.progress = null;
     // A forced SNAP has the snapshot's zxid in its data, and an answer to lab 16 may read the record without decoding it.
     if (packet.type === PacketType.snap) record.zxid = packet.zxid;
+    if (this.peekedCount > 0) this.peekedCount--;
+    else this.follow(packet);
+  }
+
+  private follow(packet: LeaderPacket): void {
+    if (packet.type === PacketType.newLeader) this.progress = null;
     this.reconfig.onSyncPacket(packet);
   }
 

@@ -82,6 +82,16 @@ describe('a packet', () => {
     ]);
   });
 
+  test('that was peeked at is kept as bytes, however many there are and however they are fragmented', async () => {
+    const numbers = Array.from({ length: 20_000 }, (_, i) => i);
+    for (const number of numbers) leader.send(proposal(number));
+    const peeked = new Set<unknown>();
+    await simulation.settle(learner.peekPacketsUntil((packet) => peeked.add(packet).size === 15_000));
+    expect(peeked.has(await learner.readPacket()), 'a decoded packet was kept').toBe(false);
+    expect([...peeked].map((packet) => Number((packet as { zxid: bigint }).zxid))).toEqual(numbers.slice(0, 15_000));
+    expect(await read(numbers.length - 1)).toEqual(numbers.slice(1));
+  });
+
   test('waits at the sender while the receiver is not reading', async () => {
     const count = 80;
     learner.setMaxPacketBytes(MEGABYTE);

@@ -14,8 +14,7 @@ import { QuorumPacket } from '#05-jute/records/quorum.js';
 import { BacklogLimit } from '#29-zab/channel/backlog-limit.js';
 import { CHUNK_BYTES, PacketQueue } from '#29-zab/channel/packet-queue.js';
 import { ReadTimeout } from '#29-zab/channel/read-timeout.js';
-import { RecordParser } from '#29-zab/channel/record-parser.js';
-import { Fifo } from '#runtime/fifo.js';
+import { type Reader, RecordParser } from '#29-zab/channel/record-parser.js';
 import { formatAddress } from '#runtime/network-error.js';
 import { threshold } from '#runtime/threshold.js';
 
@@ -26,7 +25,7 @@ export class ChannelError extends Error {
 
 /** Watches what a channel receives, whichever code is reading from it. */
 export interface ChannelTap {
-  /** Called once with each packet, before any reader gets it. An exception ends the connection. */
+  /** Called once with each packet, before the reader that consumes it. An exception ends the connection. */
   onPacket(packet: QuorumPacket): void;
   /** Called after each chunk from the socket has been read or buffered. */
   onBytes(lengthBytes: number): void;
@@ -60,7 +59,6 @@ export class QuorumChannel implements ConnectionHandler {
 
   /** Buffers the incoming bytes, and passes each complete record to the current reader. */
   private readonly input = new RecordParser((error) => this.fail(error));
-  private readonly peekedPackets = new Fifo<QuorumPacket>();
   private readTimeout: ReadTimeout | null = null;
   private isPaused = false;
   private isThrottled = false;
@@ -226,10 +224,7 @@ export class QuorumChannel implements ConnectionHandler {
    * Delivers packets to `onPacket` until it returns true. An exception from it ends the connection.
    * @throws {ChannelError} (as a rejection) if the connection ends first; also whatever `onPacket` throws
    */
-  async readPacketsUntil(onPacket: (packet: QuorumPacket) => boolean, onBatchEnd?: () => void): Promise<void> {
-    for (let packet = this.peekedPackets.shift(); packet; packet = this.peekedPackets.shift()) {
-      if (onPacket(packet)) return;
-    }
+  readPacketsUntil(onPacket: (packet: QuorumPacket) => boolean, onBatchEnd?: () => void): Promise<void> {
     return this.readUntil(
       QuorumPacket.read,
       (packet) => {
@@ -240,15 +235,19 @@ export class QuorumChannel implements ConnectionHandler {
     );
   }
 
-  /** Reads ahead, and keeps the packets for the next readers. @throws {ChannelError} (as a rejection) */
-  async peekPacketsUntil(isLast: (packet: QuorumPacket) => boolean): Promise<QuorumPacket[]> {
-    const packets: QuorumPacket[] = [];
-    await this.readPacketsUntil((packet) => {
-      packets.push(packet);
+  /**
+   * Reads ahead. The packets stay in the buffer for the next readers, as bytes, because decoded they could fill the heap.
+   * @returns the last of them
+   * @throws {ChannelError} (as a rejection)
+   */
+  async peekPacketsUntil(isLast: (packet: QuorumPacket) => boolean): Promise<QuorumPacket> {
+    let last!: QuorumPacket;
+    const onValue = (packet: QuorumPacket): boolean => {
+      last = packet;
       return isLast(packet);
-    });
-    for (const packet of packets) this.peekedPackets.push(packet);
-    return packets;
+    };
+    await this.startReader({ read: QuorumPacket.read, onValue, isPeeking: true });
+    return last;
   }
 
   /**
@@ -260,8 +259,12 @@ export class QuorumChannel implements ConnectionHandler {
     onValue: (value: T) => boolean,
     onBatchEnd?: () => void,
   ): Promise<void> {
+    return this.startReader({ read, onValue, onBatchEnd });
+  }
+
+  private startReader<T>(reader: Reader<T>): Promise<void> {
     if (this.failure) return Promise.reject(this.failure);
-    const done = this.input.startReader({ read, onValue, onBatchEnd });
+    const done = this.input.startReader(reader);
     this.pauseOrResume();
     return done;
   }

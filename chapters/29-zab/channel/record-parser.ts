@@ -11,10 +11,13 @@ export interface Reader<T = unknown> {
   /** @returns true after the last value that it wants */
   onValue(value: T): boolean;
   /** Called when everything that has arrived so far has been consumed. */
-  readonly onBatchEnd: (() => void) | undefined;
+  readonly onBatchEnd?: (() => void) | undefined;
+  /** Leaves the bytes for the next reader. */
+  readonly isPeeking?: boolean;
 }
 
 const INITIAL_BUFFER_BYTES = 0x1_0000;
+const MAX_KEPT_BUFFER_BYTES = 0x100_0000;
 /** The maximum length of a string or buffer until `setMaxPacketBytes` raises it. */
 const HANDSHAKE_MAX_PACKET_BYTES = 0x1000;
 
@@ -38,6 +41,8 @@ export class RecordParser {
   private buffer = Buffer.alloc(0);
   private start = 0;
   private end = 0;
+  /** How many of them the current reader has peeked at. */
+  private peekedBytes = 0;
   private archive = new PartialInputArchive(this.buffer, 0, 0, HANDSHAKE_MAX_PACKET_BYTES);
 
   /** @param onError called if a record is malformed or a reader throws */
@@ -90,11 +95,13 @@ export class RecordParser {
     if (this.start < this.end) return;
     this.start = 0;
     this.end = 0;
+    if (this.buffer.length > MAX_KEPT_BUFFER_BYTES) this.buffer = Buffer.alloc(0);
   }
 
   /** @returns the position of the first unread byte */
   private readFrom(buffer: Buffer, start: number, end: number): number {
-    let position = start;
+    const isPeeking = this.reader?.isPeeking === true;
+    let position = start + this.peekedBytes;
     this.isReading = true;
     try {
       this.archive.reset(buffer, start, end);
@@ -112,7 +119,9 @@ export class RecordParser {
     } finally {
       this.isReading = false;
     }
-    return position;
+    if (!isPeeking) return position;
+    this.peekedBytes = this.hasReader ? position - start : 0;
+    return start;
   }
 
   private tryRead(reader: Reader): unknown {
