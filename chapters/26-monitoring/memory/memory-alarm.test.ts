@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { MemoryAlarm } from '#26-monitoring/memory/memory-alarm.js';
-import { oldGenerationBytes } from '#runtime/node/heap-limit.node.js';
 
 const MIB = 0x10_0000;
 
@@ -39,15 +38,4 @@ test("the resident size is compared with the container's limit", () => {
   const { lines, alarm } = newAlarm(1000 * MIB);
   for (const resident of [840, 860, 900]) alarm.checkResidentSize(resident * MIB);
   expect(lines).toEqual([expect.stringMatching(/^WARN the process uses 86% \(860 of 1000 MiB\) of its container's/)]);
-});
-
-test.each([
-  ['', 4144, 4096],
-  ['', 262, 256],
-  ['--max-old-space-size=64', 112, 64],
-  ['--max-old-space-size=64 --max_old_space_size=128', 176, 128],
-  ['--max-semi-space-size=64', 4288, 4096],
-  ['--max-old-space-size=0', 4144, 4096],
-])('with the flags "%s", a heap limit of %i MiB leaves %i MiB for the old generation', (flags, total, old) => {
-  expect(oldGenerationBytes(total * MIB, flags)).toBe(old * MIB);
 });

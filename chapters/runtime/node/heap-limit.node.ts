@@ -1,31 +1,35 @@
 /** Finds the limit on the heap of this process. */
+import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
+import { resourceLimits } from 'node:worker_threads';
 
 const MEBIBYTE = 0x10_0000;
-/** V8's young generation takes three semi-spaces. By default a semi-space is 1/128 of the old generation, up to 16 MiB. */
+/** V8's young generation takes three semi-spaces. By default they grow with the old generation until that has 2 GiB. */
 const SEMI_SPACES = 3;
-const OLD_PER_SEMI_SPACE = 128;
-const MAX_DEFAULT_SEMI_SPACE_BYTES = 16 * MEBIBYTE;
+const MAX_PROPORTIONAL_BYTES = 2048 * MEBIBYTE;
+/** By version of Node.js. Others get the ratio of 24, the lowest known, because a limit that is too low is safer. */
+const OLD_PER_SEMI_SPACE: Readonly<Record<string, number>> = { 20: 128, 22: 128, 26: 64 };
 
 /** The size of V8's old generation, which is what `--max-old-space-size` sets. */
 export function heapLimitBytes(): number {
   // The command line overrides NODE_OPTIONS, so it comes last.
   const flags = `${process.env.NODE_OPTIONS ?? ''} ${process.execArgv.join(' ')}`;
-  return oldGenerationBytes(getHeapStatistics().heap_size_limit, flags);
+  const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  const percentage = flagValue(flags, 'old-space-size-percentage');
+  if (percentage) return Math.floor(((memoryBytes / MEBIBYTE) * percentage) / 100) * MEBIBYTE;
+  const oldMebibytes = flagValue(flags, 'old-space-size');
+  if (oldMebibytes) return oldMebibytes * MEBIBYTE;
+  // V8 reports only the sum of both generations, but it aborts when the old generation is full.
+  const totalBytes = getHeapStatistics().heap_size_limit;
+  const ratio = OLD_PER_SEMI_SPACE[Number.parseInt(process.versions.node, 10)] ?? 32;
+  const defaultSemiSpaceBytes = Math.min(totalBytes / (ratio + SEMI_SPACES), MAX_PROPORTIONAL_BYTES / ratio);
+  const semiSpaceBytes = flagValue(flags, 'semi-space-size') * MEBIBYTE || defaultSemiSpaceBytes;
+  const workerBytes = (resourceLimits.maxOldGenerationSizeMb ?? Number.POSITIVE_INFINITY) * MEBIBYTE;
+  return Math.round(Math.min(totalBytes - SEMI_SPACES * semiSpaceBytes, workerBytes));
 }
 
-/**
- * V8 reports only the sum of both generations, but it aborts when the old generation is full. With a small heap the
- * difference matters: `--max-old-space-size=64` is reported as 112 MiB.
- */
-export function oldGenerationBytes(heapSizeLimitBytes: number, flags: string): number {
-  const defaultSemiSpaceBytes = heapSizeLimitBytes / (OLD_PER_SEMI_SPACE + SEMI_SPACES);
-  const semiSpaceBytes = flagBytes(flags, 'semi') ?? Math.min(defaultSemiSpaceBytes, MAX_DEFAULT_SEMI_SPACE_BYTES);
-  return flagBytes(flags, 'old') ?? Math.round(heapSizeLimitBytes - SEMI_SPACES * semiSpaceBytes);
-}
-
-/** The last value of a flag; null if it is missing or 0, which means the default. */
-function flagBytes(flags: string, space: 'old' | 'semi'): number | null {
-  const matches = [...flags.matchAll(new RegExp(`--max[-_]${space}[-_]space[-_]size="?(\\d+)`, 'g'))];
-  return Number(matches.at(-1)?.[1]) * MEBIBYTE || null;
+/** The last value of `--max-NAME`. 0 means the default, as it does to V8. */
+function flagValue(flags: string, name: string): number {
+  const matches = [...flags.replaceAll('_', '-').matchAll(new RegExp(`--max-${name}[= ]"?([\\d.]+)`, 'g'))];
+  return Number(matches.at(-1)?.[1] ?? 0);
 }
