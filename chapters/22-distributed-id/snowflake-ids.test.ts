@@ -7,11 +7,11 @@ import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 const PATH = '/payout/ids';
 const HOUR_MS = 3_600_000;
 
-async function start() {
+async function start({ renewSession = false } = {}) {
   const zoo = new SimulatedServer({ seed: 1 });
   await zoo.settle(zoo.start());
   const machine = zoo.simulation.machine('w1');
-  const client = await zoo.settle(zoo.connect('w1', { retryDelayMs: 100 }));
+  const client = await zoo.settle(zoo.connect('w1', { retryDelayMs: 100, renewSession }));
   return {
     zoo,
     client,
@@ -107,6 +107,26 @@ describe('a worker ID', () => {
     const second = await zoo.settle(ids.next());
     expect([parseSnowflake(second).worker, second > first]).toEqual([worker, true]);
   });
+
+  test.each(['suspended', 'lost'] as const)(
+    'is released when the session is lost, although a refill waits for the next session (called while %s)',
+    async (status) => {
+      const { zoo, client, ids, machine, leases } = await start({ renewSession: true });
+      await zoo.settle(ids.next());
+      zoo.simulation.network.partition('w1', 'server');
+      await zoo.settle(client.until(status));
+      machine.jumpWallClock(HOUR_MS);
+      await expect(zoo.settle(ids.next({ timeoutMs: 1 }))).rejects.toMatchObject({ code: ErrorCode.RequestTimeout });
+      await zoo.settle(ids.release({ timeoutMs: 60_000 }));
+      expect(client.status).toBe('lost');
+      // The refill leases a worker ID in the next session, which must not keep it.
+      zoo.simulation.network.heal();
+      await zoo.simulation.runFor(60_000);
+      expect([client.status, leases()]).toEqual(['connected', []]);
+      await zoo.settle(ids.next());
+      expect(leases()).toHaveLength(1);
+    },
+  );
 
   test('is awaited when all are taken', async () => {
     const { zoo, client, ids } = await start();

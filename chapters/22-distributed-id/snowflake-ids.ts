@@ -16,7 +16,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { parseOptions, RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
-import { waitForCleanup } from '#21-distributed-lock/support/run-with-limits.js';
+import { abortable, waitForCleanup } from '#21-distributed-lock/support/run-with-limits.js';
 import { IdBlockAllocator, Prefetcher } from '#22-distributed-id/id-block-allocator.js';
 import { composeSnowflake, IDS_PER_MS, MAX_WORKERS, tickAt } from '#22-distributed-id/snowflake.js';
 import { acquireWorkerId, releaseWorkerId, type WorkerIdLease } from '#22-distributed-id/worker-id.js';
@@ -95,7 +95,8 @@ export class SnowflakeIds implements AsyncDisposable {
   }
 
   /**
-   * Releases the worker ID for other processes to use. A later call to `next` acquires a new one.
+   * Releases the worker ID for other processes to use. A later call to `next` acquires a new one. Resolves once the
+   * worker ID is free or the session is lost.
    * @param options limit only the wait. The release continues in the background.
    * @throws {OperationError} RequestTimeout
    * @throws {AbortError} if `signal` is aborted
@@ -105,7 +106,11 @@ export class SnowflakeIds implements AsyncDisposable {
     checkOptions('the options of release', limits, CALL_OPTIONS);
     this.forgetOrder();
     const released = this.prefetcher.waitForRefill().then(() => this.releaseWorker());
-    await waitForCleanup(this.recipe, 'release', limits, released);
+    // A refill waits for the next session of a renewing client, but the worker ID goes away with this one.
+    const { lost } = this.recipe.client;
+    await waitForCleanup(this.recipe, 'release', limits, abortable(released, lost)).catch((error: unknown) => {
+      if (!lost.aborted || error !== lost.reason) throw error;
+    });
   }
 
   [Symbol.asyncDispose](): Promise<void> {
