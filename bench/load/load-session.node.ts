@@ -8,8 +8,10 @@
  */
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
+import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
+import { readMultiResponse } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { LatencyHistogram } from '#runtime/latency-histogram.js';
 import { connectTo, type Target } from './connection.node.js';
@@ -23,6 +25,7 @@ const READ_BUFFER_BYTES = 256 * 1024;
 /** Offsets in a reply after its length prefix: `int xid, long zxid, int err`. */
 const XID_OFFSET = 0;
 export const ERR_OFFSET = 12;
+const BODY_OFFSET = 16;
 
 /** Shared by all sessions, which is safe because each chunk is fully processed before its callback returns. */
 const readBuffer = Buffer.allocUnsafeSlow(READ_BUFFER_BYTES);
@@ -222,8 +225,9 @@ export class LoadSession {
     if (xid !== ring.xidOf(this.replies)) {
       throw new Error(`reply has xid ${xid}, expected ${ring.xidOf(this.replies)}`);
     }
+    let code = buffer.readInt32BE(start + ERR_OFFSET);
+    if (code === ErrorCode.OK && ring.templateOf(this.replies).isMulti) code = multiErrorCode(this.parser);
     this.replies++;
-    const code = buffer.readInt32BE(start + ERR_OFFSET);
     if (code !== ErrorCode.OK && code !== this.allowedErrorCode) recordError(this.counts, code);
   }
 
@@ -257,6 +261,14 @@ export class LoadSession {
 export function recordError({ errors }: LoadCounters, code: number): void {
   const name = errorCodeName(code);
   errors.set(name, (errors.get(name) ?? 0) + 1);
+}
+
+/** A failed multi has OK in its header. All of its results are errors, so the first one shows whether it failed. */
+function multiErrorCode({ buffer, start, end }: FrameParser): number {
+  const body = (): BinaryInputArchive => new BinaryInputArchive(buffer, start + BODY_OFFSET, end);
+  if (body().readInt() !== OpCode.error) return ErrorCode.OK;
+  const codes = readMultiResponse(body()).flatMap((result) => (result.type === OpCode.error ? result.error : []));
+  return codes.find((code) => code !== ErrorCode.OK) ?? ErrorCode.RuntimeInconsistency;
 }
 
 function ignore(): void {}

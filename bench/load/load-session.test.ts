@@ -8,12 +8,13 @@ import { ConnectResponse, GetDataRequest, ReplyHeader } from '#05-jute/records/p
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { sessionId, zxid } from '#06-network-protocol/ids.js';
+import { type MultiResult, writeMultiResponse } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { LatencyHistogram } from '#runtime/latency-histogram.js';
 import { CertificateAuthority, type KeyAndCert } from '#tests/fixtures/certificates.node.js';
 import { encodeFrame } from './frames.js';
 import { type LoadCounters, openLoadSession } from './load-session.node.js';
-import { requestTemplate } from './request-ring.js';
+import { multiTemplate, requestTemplate } from './request-ring.js';
 import { Schedule } from './schedule.js';
 
 const get = [requestTemplate(OpCode.getData, GetDataRequest, { path: '/a', watch: false })];
@@ -113,6 +114,30 @@ describe('LoadSession', () => {
     );
     await session.loop(get, 2, 10, ErrorCode.NodeExists);
     expect(counts.errors).toEqual(new Map());
+    session.destroy();
+  });
+
+  const failed = (...codes: number[]): MultiResult[] => codes.map((error) => ({ type: OpCode.error, error }));
+
+  test.each<[string, MultiResult[], Record<string, number>]>([
+    ['succeeds', [{ type: OpCode.delete }, { type: OpCode.delete }], {}],
+    ['fails in its first step', failed(ErrorCode.NoAuth, ErrorCode.RuntimeInconsistency), { NoAuth: 3 }],
+    ['fails in a later step', failed(ErrorCode.OK, ErrorCode.NoNode), { NoNode: 3 }],
+    ['has no results', [], { RuntimeInconsistency: 3 }],
+  ])('counts the errors in the body of a multi that %s', async (_, results, errors) => {
+    const { session, counts } = await openSessionWithFakeServer(({ socket, xids: [xid = 0] }) =>
+      socket.write(
+        encodeFrame((archive) => {
+          ReplyHeader.write(archive, { xid, zxid: zxid(1n), err: ErrorCode.OK });
+          // Null data begins with -1, like a failed multi.
+          if (xid % 2 === 0) archive.writeInt(-1);
+          else writeMultiResponse(archive, results);
+        }),
+      ),
+    );
+    const multi = multiTemplate(['/a', '/b'].map((path) => ({ type: OpCode.delete, record: { path, version: -1 } })));
+    await session.loop([multi, ...get], 1, 6);
+    expect(Object.fromEntries(counts.errors)).toEqual(errors);
     session.destroy();
   });
 

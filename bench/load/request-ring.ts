@@ -25,6 +25,7 @@ export interface RequestTemplate {
   readonly frame: Buffer;
   /** The reserved xid of a request such as a ping, or null for ordinary requests. */
   readonly fixedXid: number | null;
+  readonly isMulti: boolean;
   readonly numberFields: readonly NumberField[];
 }
 
@@ -40,19 +41,19 @@ export function requestTemplate<T extends { readonly path: string | null }>(
   value: T,
 ): RequestTemplate {
   const frame = encodeRequest(0, type, (archive) => record.write(archive, value));
-  return { frame, fixedXid: null, numberFields: findNumberFields(frame, value.path ?? '') };
+  return { frame, fixedXid: null, isMulti: false, numberFields: findNumberFields(frame, value.path ?? '') };
 }
 
 /** Builds a multi template. The paths of its operations may contain runs of `#` and must be distinct. */
 export function multiTemplate(steps: readonly MultiStep[]): RequestTemplate {
   const frame = encodeRequest(0, OpCode.multi, (archive) => writeMultiRequest(archive, steps));
   const numberFields = steps.flatMap(({ record }) => findNumberFields(frame, record.path ?? ''));
-  return { frame, fixedXid: null, numberFields };
+  return { frame, fixedXid: null, isMulti: true, numberFields };
 }
 
 /** Builds a template for a request without a body. */
 export function headerOnlyTemplate(type: OpCode, fixedXid: number | null = null): RequestTemplate {
-  return { frame: encodeRequest(fixedXid ?? 0, type), fixedXid, numberFields: [] };
+  return { frame: encodeRequest(fixedXid ?? 0, type), fixedXid, isMulti: false, numberFields: [] };
 }
 
 export class RequestRing {
@@ -91,7 +92,12 @@ export class RequestRing {
 
   /** Returns the xid of the request with this sequence number. */
   xidOf(number: number): number {
-    return this.templateOf(number % this.slots).fixedXid ?? number + 1;
+    return this.templateOf(number).fixedXid ?? number + 1;
+  }
+
+  /** @param number a sequence number or its slot, which have the same template */
+  templateOf(number: number): RequestTemplate {
+    return this.templates[number % this.templates.length] as RequestTemplate;
   }
 
   /** Prepares the next `count` requests in `first` and `second`. */
@@ -115,10 +121,6 @@ export class RequestRing {
     if (template.fixedXid === null) this.buffer.writeInt32BE(number + 1, start + LENGTH_BYTES);
     const fields = template.numberFields;
     for (let i = 0; i < fields.length; i++) writeLastDigits(this.buffer, start, fields[i] as NumberField, number);
-  }
-
-  private templateOf(slot: number): RequestTemplate {
-    return this.templates[slot % this.templates.length] as RequestTemplate;
   }
 
   private slice(fromSlot: number, toSlot: number): Buffer {
