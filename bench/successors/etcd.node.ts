@@ -4,6 +4,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdUnderTest } from '#tests/peers/etcd.node.js';
 import { h2loadBinary } from '#tests/peers/peers.node.js';
@@ -33,6 +34,13 @@ const calls = {
 } as const;
 
 export type EtcdWorkload = keyof typeof calls;
+
+/** `EtcdUnderTest` writes to the temporary directory, which must be on the same disk as ZooKeeper's data. */
+export async function startEtcd(count?: number): Promise<EtcdUnderTest> {
+  const original = tmpdir();
+  process.env.TMPDIR = createScratchDir('etcd');
+  return EtcdUnderTest.start(count).finally(() => Object.assign(process.env, { TMPDIR: original }));
+}
 
 /**
  * Runs a load against etcd, with the clients spread over its members.
@@ -82,7 +90,7 @@ export async function fillEtcd({ members }: EtcdUnderTest, count: number): Promi
 
 /** @returns milliseconds from the leader's failure to the next acknowledged write */
 export async function measureEtcdFailover(count: number, fault: LeaderFault): Promise<number> {
-  const etcd = await EtcdUnderTest.start(count);
+  const etcd = await startEtcd(count);
   const leader = await etcd.leader();
   const others = etcd.members.filter(({ name }) => name !== leader.name);
   const startMs = performance.now();

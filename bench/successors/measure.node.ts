@@ -3,7 +3,6 @@
  * It produces the table in chapter 33. ClickHouse Keeper and Consul are omitted because no recent package is available.
  */
 import { connect } from '#10-client-cnxn/api/connect.node.js';
-import { EtcdUnderTest } from '#tests/peers/etcd.node.js';
 import { apacheVersion, assertInstalled, etcdVersion, peers } from '#tests/peers/peers.node.js';
 import { loadServer, type Progress } from '../interleave.node.js';
 import { parseLoad } from '../load/load-plan.js';
@@ -13,7 +12,7 @@ import { repeatRounds } from '../rounds.node.js';
 import { startServer } from '../servers/bench-server.node.js';
 import { startEnsemble } from '../servers/ensemble.node.js';
 import { measureFailover } from '../servers/failover.node.js';
-import { type EtcdWorkload, fillEtcd, loadEtcd, measureEtcdFailover, VALUE } from './etcd.node.js';
+import { type EtcdWorkload, fillEtcd, loadEtcd, measureEtcdFailover, startEtcd, VALUE } from './etcd.node.js';
 
 const VOTERS = 3;
 const KEYS = 100_000;
@@ -78,12 +77,12 @@ async function measureZooKeeper({ measuredSeconds }: Settings): Promise<readonly
 
 async function measureEtcd({ measuredSeconds }: Settings): Promise<readonly number[]> {
   const throughputs: number[] = [];
-  const cluster = await EtcdUnderTest.start(VOTERS);
+  const cluster = await startEtcd(VOTERS);
   for (const { workload, load } of LOADS) {
     throughputs.push(await loadEtcd(cluster, workload, parseLoad(load), WARM_UP_MS, measuredSeconds * 1000));
   }
   await cluster.stop();
-  const standalone = await EtcdUnderTest.start();
+  const standalone = await startEtcd();
   await fillEtcd(standalone, KEYS);
   const rssBytes = await steadyRssBytes(standalone.members[0]?.pid ?? 0);
   await standalone.stop();

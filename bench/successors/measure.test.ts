@@ -1,9 +1,10 @@
+import { dirname } from 'node:path';
 import { expect, test } from 'vitest';
 import { chapterText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
-import { EtcdUnderTest } from '#tests/peers/etcd.node.js';
 import { peers } from '#tests/peers/peers.node.js';
-import { fillEtcd, loadEtcd } from './etcd.node.js';
+import { createScratchDir } from '../scratch-dir.node.js';
+import { fillEtcd, loadEtcd, startEtcd } from './etcd.node.js';
 import { successorRows } from './measure.node.js';
 
 test('the table in chapter 33 has the rows that the benchmark measures', () => {
@@ -13,8 +14,13 @@ test('the table in chapter 33 has the rows that the benchmark measures', () => {
 });
 
 describeWithPeers([peers.etcd, peers.h2load], 'etcd under load', () => {
+  test('keeps its data where the other servers do', async () => {
+    await using etcd = await startEtcd();
+    expect(etcd.logText()).toContain(dirname(createScratchDir('other')));
+  });
+
   test('executes the requests of every workload', async () => {
-    await using etcd = await EtcdUnderTest.start();
+    await using etcd = await startEtcd();
     const load = { sessions: 2, outstanding: 4 };
     for (const workload of ['set', 'get', 'latest'] as const) {
       expect(await loadEtcd(etcd, workload, load, 0, 300)).toBeGreaterThan(0);
