@@ -66,11 +66,15 @@ export async function loadEtcd(
   const throughputs = targets.map(async ({ clientPort }) => {
     const url = `http://127.0.0.1:${clientPort}/etcdserverpb.KV/${method}`;
     const args = ['-c', clients, '-m', String(outstanding), ...time, '-d', file, ...headers, url];
+    const failedBefore = await countFailedCalls(clientPort);
     const { stdout, stderr } = await runProgram(h2loadBinary, args, {
       timeoutMs: warmUpMs + measuredMs + HANG_TIMEOUT_MS,
     });
     const [, perSecond] = /^finished in .*, ([\d.]+) req\/s/m.exec(stdout) ?? [];
     if (!perSecond || !stdout.includes(' 0 failed, 0 errored, 0 timeout')) throw new Error(`${stdout}\n${stderr}`);
+    const failed = (await countFailedCalls(clientPort)) - failedBefore;
+    // The calls in flight fail when h2load disconnects, and those of the previous load may be counted late.
+    if (failed > 2 * Number(clients) * outstanding) throw new Error(`etcd failed ${failed} ${method} requests`);
     return Number(perSecond);
   });
   return (await Promise.all(throughputs)).reduce((sum, throughput) => sum + throughput, 0);
@@ -107,6 +111,13 @@ export async function measureEtcdFailover(count: number, fault: LeaderFault): Pr
   await killed;
   await etcd.stop();
   return failoverMs;
+}
+
+/** A failed gRPC call has HTTP status 200, so h2load counts it as a success. */
+async function countFailedCalls(port: number): Promise<number> {
+  const metrics = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+  const failures = [...metrics.matchAll(/^grpc_server_handled_total\{grpc_code="(?!OK).* (\S+)$/gm)];
+  return failures.reduce((sum, [, count]) => sum + Number(count), 0);
 }
 
 const tryKvRequest = (port: number | undefined, method: string, request: unknown): Promise<boolean> =>

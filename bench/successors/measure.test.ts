@@ -26,13 +26,16 @@ describeWithPeers([peers.etcd, peers.h2load], 'etcd under load', () => {
       expect(await loadEtcd(etcd, workload, load, 0, 300)).toBeGreaterThan(0);
     }
     expect(await etcd.ctl('get', '/bench/data')).toBe(`/bench/data\n${'zoowalk '.repeat(12)}zoow\n`);
-    // h2load does not see gRPC errors, so check etcd's metrics. Only requests in flight at the end of a run may fail.
-    const metrics = await (await fetch(`http://127.0.0.1:${etcd.members[0]?.clientPort}/metrics`)).text();
-    const failures = [...metrics.matchAll(/^grpc_server_handled_total\{grpc_code="(?!OK).* (\d+)$/gm)];
-    expect(failures.reduce((sum, [, count]) => sum + Number(count), 0)).toBeLessThanOrEqual(3 * 2 * 4);
 
     await fillEtcd(etcd, 300);
     const keys = await etcd.ctl('get', '--prefix', '--keys-only', '/bench/keys/');
     expect(keys.split('\n').filter((key) => key !== '')).toHaveLength(300);
+  });
+
+  test('fails the run if it refuses the requests', async () => {
+    await using etcd = await startEtcd();
+    await etcd.ctl('user', 'add', 'root:secret');
+    await etcd.ctl('auth', 'enable');
+    await expect(loadEtcd(etcd, 'set', { sessions: 1, outstanding: 1 }, 0, 1000)).rejects.toThrow(/failed \d+ Put/);
   });
 });
