@@ -11,6 +11,7 @@ import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { ExistsRequest } from '#05-jute/records/proto.js';
+import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
 import { FrameParser } from '#06-network-protocol/framing.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
@@ -18,6 +19,7 @@ import { rssBytesOf } from '#tests/processes/process-stat.node.js';
 import type { Progress } from '../interleave.node.js';
 import { encodeRequest } from '../load/frames.js';
 import { assertSessionOpened, connectFrame } from '../load/handshake.js';
+import { ERR_OFFSET } from '../load/load-session.node.js';
 import { assertCanOpen } from '../load/open-files.node.js';
 import type { FootprintResult, MemoryResult } from '../results.js';
 import { type BenchMember, type BenchServer, startServer } from '../servers/bench-server.node.js';
@@ -38,7 +40,7 @@ const STEADY_TOLERANCE = 0.01;
 const STEADY_POLL_INTERVAL_MS = 2_000;
 const STEADY_TIMEOUT_MS = 30_000;
 
-/** @throws {Error} (as a rejection) if the server fails to start, rejects a session or closes a connection */
+/** @throws {Error} (as a rejection) if the server fails to start, rejects a session or a watch, or closes a connection */
 export async function measureMemory(kind: Competitor, progress: Progress): Promise<MemoryResult> {
   assertCanOpen(SESSIONS);
   const sessions = await measureFootprint(kind, 'idle sessions', SESSIONS, progress, (port, idle) =>
@@ -126,18 +128,18 @@ async function openSessions(port: number, count: number, sessions: IdleSession[]
 const PING = encodeRequest(Xid.ping, OpCode.ping);
 
 /** A session that only pings, and may set watches. */
-class IdleSession {
+export class IdleSession {
   readonly opened: Promise<void>;
   isClosed = false;
   private readonly socket: Socket;
   private readonly parser = new FrameParser(1 << 20);
   private isOpen = false;
-  private onReply: () => void = () => {};
+  private onReply: (code: number) => void = () => {};
 
   constructor(port: number) {
     this.socket = connect({ port, host: '127.0.0.1', noDelay: true });
     this.opened = new Promise((resolve, reject) => {
-      this.onReply = resolve;
+      this.onReply = () => resolve();
       this.socket.on('error', reject);
       this.socket.on('close', () => {
         this.isClosed = true;
@@ -161,9 +163,12 @@ class IdleSession {
         if (frames.length > 0) this.socket.write(Buffer.concat(frames));
       };
       this.socket.once('close', () => reject(new Error('the server closed the connection')));
-      this.onReply = () => {
+      this.onReply = (code) => {
         replyCount++;
-        if (replyCount === count) resolve();
+        // A refused request sets no watch, and so would seem to cost no memory.
+        const isWatching = code === ErrorCode.OK || code === ErrorCode.NoNode;
+        if (!isWatching) reject(new Error(`the server returned ${errorCodeName(code)}`));
+        else if (replyCount === count) resolve();
         else if (sent - replyCount < OUTSTANDING / 2) send();
       };
       send();
@@ -185,7 +190,8 @@ class IdleSession {
     while (this.parser.next()) {
       if (!this.isOpen) assertSessionOpened(this.parser);
       this.isOpen = true;
-      if (this.parser.buffer.readInt32BE(this.parser.start) !== Xid.ping) this.onReply();
+      const { buffer, start } = this.parser;
+      if (buffer.readInt32BE(start) !== Xid.ping) this.onReply(buffer.readInt32BE(start + ERR_OFFSET));
     }
     this.parser.saveRemainder();
   }
