@@ -1,5 +1,6 @@
 /** The driver for Node.js clients: `drive.node.ts <client> <port> <workload as JSON>`. Prints its metrics as JSON. */
 import { createRequire } from 'node:module';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { type BenchClient, type ClientWorkload, work } from './client-workload.js';
 
@@ -47,8 +48,11 @@ const clients: Readonly<Record<string, (port: number) => Promise<BenchClient>>> 
       get: (path) => client.get(path, false),
       set: (path, data) => client.set(path, data, -1),
       create: (path, data) => client.create(path, data, 0),
-      // This client reports a nonexistent node as an error.
-      watch: (path) => client.w_exists(path, () => {}).catch(() => {}),
+      // This client reports a nonexistent node as an error, whose message begins with the code.
+      watch: (path) =>
+        client
+          .w_exists(path, () => {})
+          .catch((error: Error) => error.message.startsWith(`${ErrorCode.NoNode} `) || Promise.reject(error)),
     };
   },
 };

@@ -35,7 +35,10 @@ def repeat(start_operation, should_stop):
     def next_one(result):
         nonlocal done, left
         if result is not None:
-            result.get()
+            if not result.successful():
+                # kazoo only logs an exception that a callback raises, and the loop would never finish.
+                print(repr(result.exception), file=sys.stderr, flush=True)
+                os._exit(1)
             done += 1
         if should_stop():
             left -= 1

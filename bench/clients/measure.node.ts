@@ -58,7 +58,7 @@ export async function measureClients(
   return measured;
 }
 
-async function runDriver(client: string, port: number, work: ClientWorkload): Promise<ClientMetrics> {
+export async function runDriver(client: string, port: number, work: ClientWorkload): Promise<ClientMetrics> {
   const program = (name: string): string => join(repositoryRoot, 'bench/clients', name);
   const [command, ...args] =
     client === 'kazoo'
