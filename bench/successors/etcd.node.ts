@@ -4,7 +4,6 @@
  */
 import { Buffer } from 'node:buffer';
 import { writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EtcdUnderTest } from '#tests/peers/etcd.node.js';
 import { h2loadBinary } from '#tests/peers/peers.node.js';
@@ -35,12 +34,9 @@ const calls = {
 
 export type EtcdWorkload = keyof typeof calls;
 
-/** `EtcdUnderTest` writes to the temporary directory, which must be on the same disk as ZooKeeper's data. */
-export async function startEtcd(count?: number): Promise<EtcdUnderTest> {
-  const original = tmpdir();
-  process.env.TMPDIR = createScratchDir('etcd');
-  return EtcdUnderTest.start(count).finally(() => Object.assign(process.env, { TMPDIR: original }));
-}
+/** Keeps the data on the same disk as ZooKeeper's. */
+export const startEtcd = (count?: number): Promise<EtcdUnderTest> =>
+  EtcdUnderTest.start(count, createScratchDir('etcd'));
 
 /**
  * Runs a load against etcd, with the clients spread over its members.

@@ -31,11 +31,11 @@ export class EtcdUnderTest implements AsyncDisposable {
 
   /**
    * Starts the cluster and waits until every member is healthy.
+   * @param directory for the data and the logs; `stop` removes it
    * @throws {Error} (as a rejection) if etcd is not installed or does not become healthy; the message includes the logs
    */
-  static async start(count = 1): Promise<EtcdUnderTest> {
+  static async start(count = 1, directory = mkdtempSync(join(tmpdir(), 'zoowalk-etcd-'))): Promise<EtcdUnderTest> {
     assertInstalled(peers.etcd);
-    const directory = mkdtempSync(join(tmpdir(), 'zoowalk-etcd-'));
     const planned: { name: string; clientPort: number; peerUrl: string }[] = [];
     for (let id = 1; id <= count; id++) {
       planned.push({ name: `zoo${id}`, clientPort: await freePort(), peerUrl: `http://127.0.0.1:${await freePort()}` });
