@@ -98,17 +98,18 @@ export class MachineDisk implements Disk {
   }
 
   listAsync(directory: string): Promise<string[]> {
-    return this.access.readWithoutDelay(() => this.list(directory));
+    return this.access.readAsync(directory, () => this.list(directory));
   }
 
   sizeAsync(path: string): Promise<number> {
-    return this.access.readWithoutDelay(
+    return this.access.readAsync(
+      path,
       () => this.requireFile('look up', this.access.begin('look up', path)).content.sizeBytes,
     );
   }
 
   readFileAsync(path: string, range?: ByteRange): Promise<Buffer> {
-    return this.access.readWithoutDelay(() => this.readFile(path, range));
+    return this.access.readAsync(path, () => this.readFile(path, range));
   }
 
   openAsync(path: string, mode: 'read' | 'write' | 'create'): Promise<DiskFile> {
@@ -179,7 +180,7 @@ class MachineFile implements DiskFile {
   }
 
   readAsync(into: Uint8Array, positionBytes: number): Promise<number> {
-    return this.access.readWithoutDelay(() => this.read(into, positionBytes));
+    return this.access.readAsync(this.path, () => this.read(into, positionBytes));
   }
 
   writeNow(bytes: Uint8Array, positionBytes: number): void {
@@ -302,15 +303,19 @@ class DiskAccess {
     return afterDelay(change).then((result) => afterDelay(() => result));
   }
 
-  /** Runs an asynchronous read, which takes no simulated time. As in `runAsync`, it never settles after a crash. */
-  readWithoutDelay<T>(read: () => T): Promise<T> {
-    return new Promise((resolve, reject) => {
+  /** Runs an asynchronous read, which by default takes no time. As in `runAsync`, it never settles after a crash. */
+  readAsync<T>(path: string, read: () => T): Promise<T> {
+    const { maxReadMs } = this.disk.deviceOf(path);
+    const result = new Promise<T>((resolve, reject) => {
       try {
         resolve(read());
       } catch (error) {
         if (!this.incarnation.hasEnded) reject(error);
       }
     });
+    if (maxReadMs === 0) return result;
+    const delayMs = this.disk.random.betweenMs([0, maxReadMs]);
+    return result.then((value) => this.runAsync(path, delayMs, `read ${path}`, () => value));
   }
 
   private stallRemainingMs(path: string): number {

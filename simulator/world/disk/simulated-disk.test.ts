@@ -452,6 +452,15 @@ test('a slow fsync of a directory does not cover the changes made after it began
   expect(machine.disk.namespace.list('/', 'durable')).toEqual(['before']);
 });
 
+test('a slow read returns what the file held when it began', async () => {
+  durableFile('/f', Buffer.from('old'));
+  machine.disk.faults.maxReadMs = 50;
+  const read = disk.readFileAsync('/f');
+  disk.open('/f', 'write').writeNow(Buffer.from('new'), 0);
+  expect(String(await simulation.settle(read))).toBe('old');
+  expect(simulation.nowMs).toBeGreaterThan(0);
+});
+
 test('a rotten byte survives a power loss, and a copy of the disk is independent', () => {
   durableFile('/f', Buffer.from('aaaa'));
   const copy = machine.disk.namespace.clone();

@@ -44,6 +44,9 @@ export interface DiskFaults {
   /** The maximum delay before, and again after, an asynchronous open, rename, removal or directory fsync takes effect. */
   maxMetadataMs: number;
 
+  /** The maximum delay before an asynchronous read returns what it has read. */
+  maxReadMs: number;
+
   /**
    * The simulated time until which the disk completes no change. An asynchronous call waits until then, and a blocking
    * call blocks the machine's event loop until then.
@@ -62,6 +65,7 @@ export const HEALTHY_DISK: Readonly<DiskFaults> = {
   syncMs: [0.1, 2],
   writeMs: [0.1, 2],
   maxMetadataMs: 0,
+  maxReadMs: 0,
   stalledUntilMs: 0,
 };
 
