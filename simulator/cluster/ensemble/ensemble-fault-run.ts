@@ -37,6 +37,7 @@ import {
   leaveZxids,
   setUpMachines,
   thresholdFactorOf,
+  throttleLearners,
 } from '#simulator/cluster/ensemble/ensemble-setup.js';
 import {
   occurrenceAtClient,
@@ -220,6 +221,7 @@ export class EnsembleFaultRun {
       const { server } = broadcast;
       const { random } = this.zoo.simulation;
       this.stateChecker?.onBroadcastStart(id, broadcast);
+      if (this.has('throttled learners')) throttleLearners(broadcast);
       if (this.has('zxid rollover') && this.zoo.simulation.nowMs < this.plan.durationMs)
         leaveZxids(server, random.integer(MAX_ZXIDS_BEFORE_ROLLOVER));
     };

@@ -50,7 +50,10 @@ export const FEATURES = [
   'small thresholds',
 ] as const;
 
-export type Feature = (typeof FEATURES)[number];
+/** Each of these is drawn from its own random stream, so adding one leaves the other choices of a seed as they are. */
+export const INDEPENDENT_FEATURES = ['slow reads', 'throttled learners'] as const;
+
+export type Feature = (typeof FEATURES | typeof INDEPENDENT_FEATURES)[number];
 
 export interface EnsemblePlan {
   readonly seed: number;

@@ -1,9 +1,12 @@
 /** Turns the options and features of a plan into the configuration of its servers and clients. */
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
+import { FORWARDED_BUDGET_BYTES } from '#17-leader/health/learner-throttle.js';
+import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
 import type { LeaderZooKeeperServer } from '#17-leader/leader-zookeeper-server.js';
 import type { ClientProfile } from '#simulator/cluster/ensemble/client-workload.js';
 import type { EnsemblePlan, Feature } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import type { SimulatedEnsemble, SimulatedEnsembleOptions } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import { withOverrides } from '#simulator/cluster/ensemble/with-overrides.js';
 import { DEFAULT_NETWORK, FAULTY_NETWORK, IDEAL_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
 
@@ -18,6 +21,9 @@ const MANY_FILES = { snapCount: 20, txnLogSizeLimitBytes: 2000 };
 
 /** A learner that misses a few writes needs a snapshot, which takes two slices and several round trips. */
 const LARGE_SNAPSHOTS = { server: { commitLogCount: 3, snapshotSizeFactor: -1 }, client: { ballastBytes: 0x4_0000 } };
+
+/** A learner that misses a few writes gets a DIFF from the log, however small a snapshot would be. */
+const SLOW_READS = { server: { commitLogCount: 3, snapshotSizeFactor: 0 }, disk: { maxReadMs: 300 } };
 
 /** Bursts of requests that exceed these limits and fill these TCP windows. */
 const HEAVY_LOAD = {
@@ -93,11 +99,14 @@ export function ensembleOptionsOf(plan: EnsemblePlan): SimulatedEnsembleOptions 
 /** Gives the servers' machines their disks and clocks, and the settings that no zoo.cfg allows. */
 export function setUpMachines({ members, configuration }: SimulatedEnsemble, { seed, features }: EnsemblePlan): void {
   // As an option, `commitLogCount` would be raised to its minimum.
+  if (features.includes('slow reads')) Object.assign(configuration.server, SLOW_READS.server);
   if (features.includes('large snapshots')) Object.assign(configuration.server, LARGE_SNAPSHOTS.server);
   const random = new SeededRandom(seed).fork('machines');
   for (const { machine } of members) {
     if (features.includes('two disks')) machine.disk.mount(LOG_DIRECTORY);
     if (features.includes('skewed clocks')) machine.jumpWallClock(random.integer(MAX_SKEW_MS));
+    if (features.includes('slow reads'))
+      for (const device of machine.disk.devices) Object.assign(device, SLOW_READS.disk);
     if (!features.includes('slow directories')) continue;
     for (const device of machine.disk.devices) device.maxMetadataMs = random.integer(MAX_METADATA_MS);
   }
@@ -144,4 +153,18 @@ export const thresholdFactorOf = ({ seed, features }: EnsemblePlan): number =>
 /** Lowers a new leader's private limit on its zxid counter, because four billion writes would take too long. */
 export function leaveZxids({ proposals }: LeaderZooKeeperServer, count: number): void {
   Object.assign(proposals, { maxZxid: proposals.pingZxid + BigInt(count) });
+}
+
+/**
+ * Lets one forwarded write fill a new leader's budget. Small thresholds seldom do: a learner's own budget shrinks too,
+ * and is the smaller one.
+ */
+export function throttleLearners(broadcast: LeaderBroadcast): void {
+  const { backlog } = broadcast.server;
+  const inflated = withOverrides(backlog, {
+    get forwardedBytes(): number {
+      return backlog.forwardedBytes * FORWARDED_BUDGET_BYTES;
+    },
+  });
+  Object.assign(Reflect.get(broadcast, 'throttle'), { backlog: inflated });
 }

@@ -18,6 +18,7 @@ import {
   type FaultKind,
   FEATURES,
   type Feature,
+  INDEPENDENT_FEATURES,
 } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { serverCountOf } from '#simulator/cluster/ensemble/ensemble-setup.js';
 import { PROTOCOL_EVENTS, type ProtocolEvent, type Trigger } from '#simulator/cluster/ensemble/protocol-events.js';
@@ -51,7 +52,14 @@ const ENSEMBLE_FAULTS: readonly FaultKind[] = [
   'other disks stalled',
   'wiped disk',
 ];
-const ENSEMBLE_FEATURES: readonly Feature[] = ['weights', 'read-only mode', 'local sessions', 'zxid rollover'];
+const ENSEMBLE_FEATURES: readonly Feature[] = [
+  'weights',
+  'read-only mode',
+  'local sessions',
+  'zxid rollover',
+  'slow reads',
+  'throttled learners',
+];
 const RECONFIG_FEATURES: readonly Feature[] = [
   'new servers',
   'changing ports',
@@ -65,6 +73,7 @@ const COMMON_FEATURES: readonly Feature[] = [
   'two disks',
   'slow directories',
   'every kind of node',
+  'slow reads',
 ];
 
 /** The faults that can recur throughout a run, because a machine is back to work soon after each. */
@@ -88,6 +97,14 @@ const MAX_BURSTS = 6;
 const MAX_BURST_FAULTS = 5;
 const MAX_BURST_GAP_MS = 1000;
 const MAX_RECURRENCES = 60;
+/** The next process resumes the session at once, while the requests of the last one may still be waiting. */
+const RECONNECTS: EnsembleFault = {
+  kind: 'client crash',
+  client: 1,
+  atMs: 0,
+  forMs: 0,
+  trigger: { event: 'a client sends a request', every: 7, times: MAX_RECURRENCES, delayMs: 5 },
+};
 const RECONFIG_PROPOSALS = PROTOCOL_EVENTS.filter((event) => event.includes('proposes a reconfig'));
 
 /** @param reconfig whether a client continuously reconfigures the ensemble. Default: for two ensembles in five */
@@ -102,7 +119,8 @@ export function createSwarmPlan(seed: number, reconfig?: boolean): EnsemblePlan 
   } as const;
   const isStandalone = random.withProbability(1 / 3) && !reconfig;
   const plan = createEnsemblePlan(seed, isStandalone ? { participants: 1, observers: 0 } : ensemble);
-  const features = FEATURES.filter((feature) => random.withProbability(probabilityOf(feature, plan)));
+  const features: Feature[] = FEATURES.filter((feature) => random.withProbability(probabilityOf(feature, plan)));
+  features.push(...INDEPENDENT_FEATURES.filter((each) => random.fork(each).withProbability(probabilityOf(each, plan))));
   const durationMs = features.includes('heavy load') ? HEAVY_DURATION_MS : DURATION_MS;
   const withFeatures = { ...plan, features, durationMs };
   return { ...withFeatures, faults: randomFaults(random, withFeatures) };
@@ -159,6 +177,7 @@ function randomFaults(random: SeededRandom, plan: EnsemblePlan): EnsembleFault[]
       trigger,
     });
   }
+  if (plan.features.includes('throttled learners')) faults.push(RECONNECTS);
   // A new server is started while the ensemble is already running.
   for (const server of ids.slice(plan.participants + plan.observers))
     faults.push({ kind: 'crash', server, atMs: 0, forMs: random.integer(durationMs / 2) });
