@@ -12,6 +12,7 @@ import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 
 export const COVERAGE_MARKS = [
   'a learner caught up on missing transactions (DIFF)',
+  'a DIFF included commits made while the log was being read',
   'a learner truncated its log (TRUNC)',
   'a learner installed a snapshot (SNAP)',
   'a snapshot was sent during concurrent writes',
@@ -21,6 +22,7 @@ export const COVERAGE_MARKS = [
   'an uncommitted proposal was discarded after a failover',
   'a deposed leader made a proposal',
   'a session moved to another server',
+  'a REVALIDATE waited behind forwarded requests',
   'a session expired',
   'ephemeral nodes were deleted with their session',
   'a watch fired',
@@ -52,6 +54,11 @@ export function countCoverageMarks(run: EnsembleFaultRun): ReadonlyMap<CoverageM
   const count = (mark: CoverageMark, times = 1): void => {
     counts.set(mark, (counts.get(mark) ?? 0) + times);
   };
+  count(
+    'a DIFF included commits made while the log was being read',
+    run.stateChecker?.leaders.overlappedReadCount ?? 0,
+  );
+  count('a REVALIDATE waited behind forwarded requests', run.stateChecker?.leaders.heldRevalidateCount ?? 0);
   countServerMarks(run, count);
   countSessionMarks(run, count);
   countMembershipMarks(run, count);

@@ -6,12 +6,15 @@
  * - `a-quorum-of-disks-holds-the-epoch`: when discovery ends, as accepted by servers that are in no later epoch than the
  *   leader, and as current when the broadcast starts.
  * - `learners-keep-their-promise`: they synchronize only in their accepted epoch, and not with a rival of its winner.
+ * - `a-diff-ends-at-the-last-commit`. A learner that notices the gap synchronizes again, which would hide the bug.
  * - `deposed-leaders-answer-no-sync` and `deposed-leaders-resume-no-session`. A client rarely asks in time, so the
  *   checker does, once there is a new leader.
  */
 
+import { hex } from '#06-network-protocol/ids.js';
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
+import type { LearnerThrottle, ThrottledLearner } from '#17-leader/health/learner-throttle.js';
 import type { Leader } from '#17-leader/leader.js';
 import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
 import type { NewEpoch } from '#29-zab/new-epoch.js';
@@ -25,6 +28,9 @@ type DiskTest = (disk: DurableState) => boolean;
 type DiskQuery = (holds: DiskTest) => Set<ServerId>;
 
 export class LeaderChecker {
+  /** The number of DIFFs from the log during whose read a transaction committed. */
+  overlappedReadCount = 0;
+  heldRevalidateCount = 0;
   private readonly zoo: SimulatedEnsemble;
   private readonly serversWhere: DiskQuery;
   private readonly fail: ReportViolation;
@@ -51,6 +57,36 @@ export class LeaderChecker {
       if (peer.state === 'leading') this.onDiscoveryEnd(id, epoch, epochs.current);
       setCurrent();
     });
+    this.watchHistory(peer);
+  }
+
+  private watchHistory({ id, database: { history, committedLog } }: QuorumPeer): void {
+    let lastBeforeRead = committedLog.last;
+    // Each read of the log begins with a subscription.
+    intercept(committedLog, 'subscribe', (subscribe) => {
+      lastBeforeRead = committedLog.last;
+      return subscribe();
+    });
+    intercept(history, 'from', (from) => {
+      const txns = from();
+      const { last, length } = committedLog;
+      if (txns && last && txns.at(-1)?.zxid !== last.zxid)
+        this.fail('a-diff-ends-at-the-last-commit', `server ${id} leaves out 0x${hex(last.zxid)}`);
+      if (txns && txns.length > length && last !== lastBeforeRead) this.overlappedReadCount++;
+      return txns;
+    });
+  }
+
+  watchThrottle(broadcast: LeaderBroadcast): void {
+    intercept(
+      Reflect.get(broadcast, 'throttle') as LearnerThrottle<ThrottledLearner>,
+      'holdBack',
+      (call, _, { type }) => {
+        const isHeld = call();
+        if (isHeld && type === PacketType.revalidate) this.heldRevalidateCount++;
+        return isHeld;
+      },
+    );
   }
 
   watchDiscovery(leader: Leader): void {

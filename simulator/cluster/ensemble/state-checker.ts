@@ -104,6 +104,7 @@ export class StateChecker {
 
   onBroadcastStart(id: ServerId, broadcast: LeaderBroadcast): void {
     this.leaders.onBroadcastStart(id, this.broadcasts);
+    this.leaders.watchThrottle(broadcast);
     this.broadcasts.set(id, broadcast);
     if (!this.zoo.configuration.peer.reconfigEnabled && this.zoo.verifier.weightOf(id) === 0)
       this.fail('weightless-servers-do-not-lead', `server ${id} leads`);
