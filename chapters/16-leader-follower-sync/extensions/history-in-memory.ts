@@ -16,10 +16,11 @@ export async function withHistoryInMemory(
   startTransfer: () => Promise<void>,
 ): Promise<void> {
   if (history.isReadyFor(learnerZxid)) return startTransfer();
-  const { sent } = await history.load(learnerZxid, () => {
+  const onLoaded = (): { sent: Promise<void> } => {
     if (channel.isClosed) throw new ChannelError('closed the connection while the log was being read for it');
     // Wrapped, so that the next learner's `load` does not wait for this transfer.
     return { sent: startTransfer() };
-  });
+  };
+  const { sent } = await history.load(learnerZxid, onLoaded, () => channel.isClosed);
   return sent;
 }

@@ -3,6 +3,9 @@ import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
+import { withHistoryInMemory } from '#16-leader-follower-sync/extensions/history-in-memory.js';
+import type { QuorumChannel } from '#29-zab/channel/quorum-channel.js';
+import type { Database } from '#32-storage/database.js';
 import { CommittedLog, type LoggedTxn } from '#32-storage/history/committed-log.js';
 import { applyTransaction } from '#32-storage/tree-and-sessions.js';
 import { epochBoundariesOf } from '#32-storage/txn-log/epoch-boundaries.js';
@@ -116,6 +119,21 @@ test('transactions that are committed while the log is being read follow it with
   for (const each of all.slice(10)) committed.add(each);
   expect(await loading).toEqual(all.slice(1).map((each) => each.zxid));
   expect(recent.from(all[1]?.zxid as Zxid)).toBeNull();
+});
+
+test('a load that is abandoned while it waits reads nothing', async () => {
+  const txns = Array.from({ length: 10 }, (_, i) => txn(1, i + 1));
+  const sources = { ...sourcesOf(logFiles(txns)), lastZxid: txn(1, 10).header.zxid, maxBytes: 9999 };
+  const recent = new TxnHistory(new CommittedLog(3), () => sources);
+  const list = vi.spyOn(sources.disk, 'listAsync');
+  const channel = { isClosed: false } as QuorumChannel;
+  const load = (to: QuorumChannel) =>
+    withHistoryInMemory({ history: recent } as Database, txn(1, 1).header.zxid, to, async () => {});
+  const [first, second] = [load({ ...channel } as QuorumChannel), load(channel)];
+  Object.assign(channel, { isClosed: true });
+  await first;
+  await expect(second).rejects.toThrow('closed the connection');
+  expect(list).toHaveBeenCalledTimes(1);
 });
 
 test('a log that is purged while it is being read yields no history, and no error', async () => {

@@ -70,9 +70,11 @@ export class TxnHistory {
   /**
    * Reads the log from `first` onward and then calls `use`. During that call, `from` covers `first`, unless the log
    * does not or the history is too large. Loads run one at a time, which bounds their memory.
+   * @param isAbandoned skips the read, so that learners that time out and retry cannot keep the queue full
    */
-  async load<T>(first: Zxid, use: () => T): Promise<T> {
+  async load<T>(first: Zxid, use: () => T, isAbandoned = (): boolean => false): Promise<T> {
     while (this.loading) await this.loading;
+    if (isAbandoned()) return use();
     const result = this.readAndUse(first, use).finally(() => {
       this.loading = null;
     });
