@@ -58,7 +58,7 @@ const RECOVERY_LIMIT_MS = 120_000;
 /** After the last stall or reset, the timeouts that it caused have expired within this time. */
 const SETTLING_MS = 3000;
 /** Less than `initLimit`, for which a leader without a quorum would wait. */
-const MAX_OUTAGE_MS = 3000;
+const MAX_OUTAGE_MS = 4000;
 const MAX_ZXIDS_BEFORE_ROLLOVER = 100;
 
 /** @param createRoles replaces the servers' roles, for testing that the checkers catch defects */
@@ -169,6 +169,8 @@ export class EnsembleFaultRun {
     // Stop at a violation, so that the transcript ends with its cause.
     if (!hasViolation()) {
       faults.healAll();
+      // Small thresholds cut a large reply into so many segments that a reset would hit every attempt.
+      if (this.has('large values') && thresholdFactorOf(plan) < 1) simulation.network.conditions.resetProbability = 0;
       for (const client of this.clients) client.stop();
       // The original membership may have no quorum without the lost servers, or be out of reach with a feature.
       nemesis?.stop(faults.lostServers.size === 0 && plan.features.length === 0);

@@ -22,8 +22,8 @@ const MANY_FILES = { snapCount: 20, txnLogSizeLimitBytes: 2000 };
 /** A learner that misses a few writes needs a snapshot, which takes two slices and several round trips. */
 const LARGE_SNAPSHOTS = { server: { commitLogCount: 3, snapshotSizeFactor: -1 }, client: { ballastBytes: 0x4_0000 } };
 
-/** A learner that misses a few writes gets a DIFF from the log, however small a snapshot would be. */
-const SLOW_READS = { server: { commitLogCount: 3, snapshotSizeFactor: 0 }, disk: { maxReadMs: 300 } };
+/** A learner that misses a few writes gets a DIFF from the log. Reading all its files must fit into `initLimit`. */
+const SLOW_READS = { server: { commitLogCount: 3, snapshotSizeFactor: 0 }, disk: { maxReadMs: 100 } };
 
 /** Bursts of requests that exceed these limits and fill these TCP windows. */
 const HEAVY_LOAD = {
