@@ -156,7 +156,7 @@ async function killUnderLoad(server: ServerProcess): Promise<string[]> {
 
 describeWithPeers([peers.apacheServer], 'a server that is killed under load', () => {
   // Apache's server writes a snapshot under its final name, and creates a log file before writing to it.
-  const harmless = /truncating a torn write|skipping an unusable snapshot|removing this log/;
+  const harmless = /truncating a torn write|skipping an unusable snapshot|removing this empty log/;
 
   test.each<[writer: ServerName, other: ServerName]>([
     ['apache', 'zoowalk'],
