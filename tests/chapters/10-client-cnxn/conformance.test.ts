@@ -449,7 +449,8 @@ describeServers('a session', (server) => {
     const second = await open(serverAddress(), { session, sessionTimeoutMs: 4000 });
     expect(second.sessionId).toBe(session.id);
     await second.close();
-    while (first.state !== 'Expired') await events.first(events.seen.length + 1);
+    while (!events.seen.includes('Expired')) await events.first(events.seen.length + 1);
+    expect(first.state).toBe('Expired');
     expect(events.seen.at(-1)).toBe('Expired');
     expect(await codeOf(first.getData('/mine'))).toBe(ErrorCode.SessionExpired);
     const third = await open(serverAddress());
