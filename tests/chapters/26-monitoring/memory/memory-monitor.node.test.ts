@@ -14,6 +14,12 @@ import { programArguments, startZoowalkProcess, type ZoowalkProcess } from '#tes
 const folder = suiteDirectory();
 
 const HEAP_WARNING = /the heap is at \d+% \(\d+ of 48 MiB\).*NODE_OPTIONS=--max-old-space-size=96/;
+/** V8 runs a full collection after each MiB of allocation, so the server sees its heap fill however busy the machine is. */
+const MEASURE_EVERY_MEBIBYTE = [
+  '--max-semi-space-size=1',
+  '--gc-global',
+  '--no-detect-ineffective-gcs-near-heap-limit',
+];
 const pathOf = (i: number): string => `/${i}`.padEnd(4000, 'ñ€');
 
 const start = (heapMebibytes: number, name: string, ...flags: string[]): Promise<ZoowalkProcess> =>
@@ -37,8 +43,7 @@ test('a filling heap causes a warning, and a restart with too small a heap exits
 
   // The default young generation can overflow this heap between two measurements, so V8 may abort after the advice.
   await expect(start(32, 'full')).rejects.toThrow(/the process exited[\s\S]*NODE_OPTIONS=--max-old-space-size=64/);
-  // A small one fills it gradually, as happens to a heap of a realistic size.
-  await expect(start(32, 'full', '--max-semi-space-size=1')).rejects.toThrow(
+  await expect(start(32, 'full', ...MEASURE_EVERY_MEBIBYTE)).rejects.toThrow(
     /the process exited with 1\n[\s\S]*the data does not fit in memory.*NODE_OPTIONS=--max-old-space-size=64/,
   );
 });
