@@ -446,10 +446,11 @@ describeServers('a session', (server) => {
     const first = await open(serverAddress(), { watcher: events.watcher });
     await first.create('/mine', '', { mode: CreateMode.ephemeral });
     const session = { id: first.sessionId, password: first.sessionPassword };
+    const expired = events.next('Expired');
     const second = await open(serverAddress(), { session, sessionTimeoutMs: 4000 });
     expect(second.sessionId).toBe(session.id);
     await second.close();
-    while (!events.seen.includes('Expired')) await events.first(events.seen.length + 1);
+    await expired;
     expect(first.state).toBe('Expired');
     expect(events.seen.at(-1)).toBe('Expired');
     expect(await codeOf(first.getData('/mine'))).toBe(ErrorCode.SessionExpired);
