@@ -7,8 +7,9 @@ import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { scenarioNames } from '../catalog.node.js';
 import { pinnedSources } from '../java-sources.node.js';
-import { checkJavaMarks } from '../site-data.node.js';
+import { checkJavaMarks, loadTourTrace } from '../site-data.node.js';
 import { lineOf, lineOfText } from '../zoowalk/instrument.node.js';
+import { excerptOf } from './excerpt.js';
 
 const LEADER = 'org/apache/zookeeper/server/quorum/Leader.java';
 
@@ -53,5 +54,18 @@ describeWithPeers([peers.apacheServer, peers.curator], "Apache's source", () => 
     const { files, missing } = pinnedSources(() => {});
     expect(missing, 'run npm run setup:peers').toEqual([]);
     expect(scenarioNames().flatMap((name) => checkJavaMarks(name, files))).toEqual([]);
+  });
+
+  test.each([
+    ['election', '9', ['clear', 'updateProposal', 'sendNotifications', 'put']],
+    ['lock', '6', ['NoNodeException']],
+    ['recovery', '2', ['trustEmptySnapshot']],
+  ])('%s, step %s, shows the branches that its lesson discusses, however small the screen', (name, number, words) => {
+    const listing = loadTourTrace(name).steps.find((step) => step.number === number)?.apacheListing;
+    if (!listing) return expect.unreachable();
+    const text = pinnedSources(() => {}).files.get(listing.path) ?? '';
+    const { lines, rows } = excerptOf(text, listing, { columns: 44, rows: 0 });
+    const shown = rows.flatMap((row) => ('line' in row ? lines[row.line - 1]?.split(/\W+/) : []));
+    expect(words.filter((word) => !shown.includes(word))).toEqual([]);
   });
 });

@@ -156,12 +156,18 @@ steps:
       # An earlier call initializes the child's Stat.
       when: { stored cversion: '1' }
       marks:
+        - { at: 461 acls, lines: 2, note: 'A fuzzy snapshot may have the znode, so replay ignores this error.' }
         - { at: 475 parentCVersion, note: 'In a replay, the snapshot may be ahead. The counter must never go back.' }
+        - { at: 480 addChild }
         - at: 483 put
           values: [path]
           note: The tree uses the name as given, and does not know that it is sequential.
         - { at: 484 EphemeralType, note: 'Decides which index the path joins: containers, TTLs, ephemerals or none.' }
-      folds: [{ at: 434 lastSlash, lines: 9 }, { at: 485 ephemeralType, lines: 13 }]
+      folds:
+        - { at: 434 lastSlash, lines: 9 }
+        - { at: 465 preChange, lines: 5 }
+        - { at: 481 postChange, lines: 2 }
+        - { at: 485 ephemeralType, lines: 13 }
     ours:
       file: 01-data-model/data-tree.ts
       at: DataTree.createNode

@@ -113,9 +113,8 @@ steps:
       when: { length: '27' }
       marks:
         - { at: 562 checkFourLetterWord, note: 'Before the handshake, the four bytes may be a command such as `srvr`.' }
-        - { at: 565 maxBuffer }
+        - { at: 565 maxBuffer, lines: 2 }
         - { at: 576 allocate, note: 'The request will pass from thread to thread, so it needs memory of its own.' }
-      folds: [{ at: 566 IOException, lines: 4 }]
     ours:
       file: 06-network-protocol/framing.ts
       at: FrameParser.next

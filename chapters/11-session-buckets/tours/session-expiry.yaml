@@ -59,6 +59,7 @@ steps:
         - { at: 87 roundToNextInterval, note: 'Rounds up to a multiple of the tick, which identifies the bucket.' }
         - { at: 89 prevExpiryTime, note: 'The session is already in the right bucket.' }
         - { at: 106 add, note: '`set` holds the sessions of the new bucket, and comes from `expiryMap`.' }
+        - { at: 110 elemMap }
         - { at: 114 remove, note: "`elemMap` remembers each session's bucket, so there is no search." }
     ours:
       file: 11-session-buckets/expiry-queue.ts

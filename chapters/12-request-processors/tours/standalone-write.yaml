@@ -181,10 +181,9 @@ steps:
       show: { log zxid: zks.zkDb.snapLog.txnLog.lastZxidSeen, tree zxid: zks.zkDb.dataTree.lastProcessedZxid }
       marks:
         - { at: 166 queuedRequests, lines: 4, note: 'No further request is waiting, which ends the batch.' }
-        - at: 235 commit
-          note: This is the fsync. The rest of the method passes the batch on, and requests that arrive in the meantime
-            form the next one.
-      folds: [{ at: 170 take, lines: 54 }, { at: 238 nextProcessor, lines: 14 }]
+        - { at: 235 commit, note: 'This is the fsync. Requests that arrive in the meantime form the next batch.' }
+        - { at: 245 nextProcessor }
+      folds: [{ at: 158 ensure, lines: 4 }, { at: 170 take, lines: 54 }]
     ours:
       file: 12-request-processors/sync-request-processor.ts
       at: SyncRequestProcessor.flushAsync

@@ -34,6 +34,7 @@ steps:
       show: { server: sid, group: gid }
       marks:
         - { at: 345 serverWeight, note: '`expansion` holds the weight that the set has in each group: here, 3.' }
+        - { at: 347 totalWeight, lines: 2 }
         - { at: 359 groupWeight, lines: 2, note: "3 is more than half of the group's total, 5." }
         - { at: 365 majGroupCounter, note: 'One group of one is a majority of the groups, so the result is true.' }
     ours:

@@ -196,10 +196,12 @@ steps:
       show: { from: n.sid, round: n.electionEpoch, own round: logicalclock }
       when: { from: '1' }
       marks:
-        - { at: 964 recvqueue }
-        - { at: 1015 electionEpoch, note: 'A later round would make this server discard the votes it has collected.' }
-        - { at: 1024 electionEpoch }
+        - at: 1015 electionEpoch
+          lines: 9
+          note: A later round would make this server start over, from a vote for itself.
         - { at: 1029 break, note: 'An earlier one would be ignored. Here both servers are in round 1.' }
+        - { at: 1031 updateProposal, lines: 2 }
+        - { at: 1043 recvset }
       folds: [{ at: 914 try, lines: 9 }, { at: 925 recvset, lines: 89 }, { at: 1069 OBSERVING, lines: 75 }]
     ours:
       file: 15-fast-leader-election/election-round.ts

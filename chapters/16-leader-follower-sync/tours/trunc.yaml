@@ -64,6 +64,10 @@ steps:
           note: The second test excludes a zxid with a counter of 0, which is no transaction and leaves nothing to
             remove.
         - { at: 864 TRUNC, note: 'The packet names the last transaction that the follower may keep.' }
+        - at: 872 queueCommittedProposals
+          lines: 2
+          note: A follower that is only behind would get DIFF here. If no branch clears `needSnap`, the mode is SNAP.
+      folds: [{ at: 815 getCommittedLog, lines: 14 }]
     ours:
       file: 16-leader-follower-sync/synchronization.ts
       at: planSync

@@ -159,6 +159,7 @@ steps:
       show: { zxid: lastProposed }
       when: { zxid: '0x100000003' }
       marks:
+        - { at: 1299 shutdown, lines: 2 }
         - { at: 1305 PROPOSAL }
         - at: 1309 synchronized
           note: A follower that joins is sent `outstandingProposals` under the same lock, so it gets this proposal
@@ -345,6 +346,7 @@ steps:
       marks:
         - { at: 971 outstandingProposals, lines: 2, note: 'Commits stay in zxid order: the predecessor goes first.' }
         - { at: 978 hasAllQuorums, lines: 2, note: 'With only one ACK in `p`, the call ended here. Now it has two.' }
+        - { at: 991 remove }
         - { at: 1025 commit, note: 'Queues a COMMIT for every follower. `inform` is for observers.' }
         - { at: 1028 commitProcessor, note: "Queues the transaction for the leader's own commit thread." }
     ours:

@@ -17,6 +17,7 @@ steps:
         - at: 260 serializeZxidDigest
           lines: 2
           note: Newer sections follow that seal, where an older server has stopped reading.
+        - { at: 265 serializeLastProcessedZxid, lines: 2 }
       folds: [{ at: 274 IOException }]
     ours:
       file: 32-storage/snapshot-task.ts

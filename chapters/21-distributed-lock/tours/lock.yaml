@@ -118,6 +118,7 @@ steps:
         - { at: 244 usingWatcher }
         - { at: 245 millisToWait, values: [timeout] }
         - { at: 254 wait }
+        - { at: 256 NoNodeException, note: 'If the predecessor is already gone, `w2` lists the queue again.' }
       folds: [{ at: 224 haveTheLock }, { at: 236 haveTheLock }, { at: 238 previousSequencePath }]
     ours:
       file: 21-distributed-lock/lock-internals.ts

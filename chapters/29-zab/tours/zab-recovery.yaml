@@ -155,13 +155,14 @@ steps:
       via: { kind: message, name: ACKEPOCH, fromProcess: zoo2, fromThread: QuorumPeer }
       show: { from: id, learner epoch: ss.currentEpoch, leader epoch: leaderStateSummary.currentEpoch }
       marks:
+        - { at: 1510 electionFinished, lines: 2 }
         - at: 1514 isMoreRecentThan
           note: '`ss` is the current epoch and last zxid from ACKEPOCH, compared in that order. False here. Otherwise
             the handler throws and disconnects.'
+        - { at: 1515 IOException }
         - { at: 1522 electingFollowers }
         - at: 1527 electionFinished
           note: A quorum has promised. Despite its name, this flag ends discovery.
-      folds: [{ at: 1510 electionFinished, lines: 3 }]
     ours:
       file: 29-zab/new-epoch.ts
       at: NewEpoch.waitForEpochAck

@@ -29,10 +29,13 @@ steps:
       marks:
         - { at: 254 deserialize, note: 'Loads the snapshot into `dt`, the tree, and returns its zxid.' }
         - { at: 267 fastForwardFromEdits, note: 'The replay, which the last line of this method runs.' }
-        - at: 283 deserializeResult
-          note: True if there is no snapshot. A log without one means that files were lost (ZOOKEEPER-2325).
+        - { at: 283 deserializeResult, note: 'True if there is no snapshot.' }
+        - { at: 290 IOException, note: 'A log without a snapshot means that files were lost (ZOOKEEPER-2325).' }
         - { at: 312 finalizer }
-      folds: [{ at: 256 txnLog, lines: 9 }, { at: 268 snapshotZxidDigest, lines: 12 }, { at: 284 snapshot, lines: 26 }]
+      folds:
+        - { at: 256 txnLog, lines: 9 }
+        - { at: 268 snapshotZxidDigest, lines: 12 }
+        - { at: 297 trustEmptyDB, lines: 13 }
     ours:
       file: 32-storage/recovery.ts
       at: recover
@@ -49,11 +52,12 @@ steps:
       show: { file: snap.path, candidates: snapList.size }
       marks:
         - { at: 77 findNValidSnapshots, note: 'The files that look finished, newest first.' }
+        - { at: 90 deserialize, lines: 2 }
         - { at: 110 IOException, note: 'Only this kind of error is logged and leads to the next file.' }
         - { at: 117 lastProcessedZxid, note: "The tree's zxid comes from the file's name, whatever the file holds." }
       folds:
         - { at: 78 snapList, lines: 6 }
-        - { at: 91 checkSealIntegrity, lines: 18 }
+        - { at: 93 Digest, lines: 16 }
         - { at: 118 lastSnapshotInfo, lines: 8 }
     ours:
       file: 32-storage/recovery.ts
