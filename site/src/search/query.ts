@@ -39,6 +39,8 @@ const CONTEXT = /(\[(?:[^[\]]|\[[^[\]]*\])*\]|\B\/[\w./-]+)/;
 const PREFIX = /^(multi|non|re|pre)-/i;
 /** A verb and its particle, such as "times out" or "fail over". */
 const PHRASAL_VERB = /\b([a-z]{1,40}) (out|up|down|over|back)\b/gi;
+/** In "keeps failing", unlike in "keeps everything", the verb only says that something happens repeatedly. */
+const REPETITION = /\b(keeps?|kept)( on)?(?= [a-z]{2,40}(?<!th)ing\b)/gi;
 /** Only a word of this form is completed or corrected. */
 const PLAIN_WORD = /^[a-z]{1,40}$/;
 const MIN_TYPO_LENGTH = 5;
@@ -89,7 +91,7 @@ export class QueryParser {
   parse(input: string): Concept[] {
     const english = this.inEnglish(input.slice(0, MAX_QUERY_LENGTH));
     const message = NOISE.reduce((rest, noise) => rest.replace(noise, ' '), english);
-    const text = this.withNouns(/\w/.test(message) ? message : english);
+    const text = this.withNouns(/\w/.test(message) ? message : english).replace(REPETITION, 'repeatedly');
     const weights = new Map<string, number>();
     for (const [index, piece] of text.split(CONTEXT).entries()) {
       let isKnownName = false;
