@@ -90,17 +90,12 @@ export class TypeRules {
     const program = compile();
     const errors = diagnosticsOf(program, learnerFile);
     if (errors.length > 0) return this.toViolation(DOES_NOT_COMPILE, errors, root);
-    const importerErrors = importers.flatMap((path) => diagnosticsOf(program, path));
-    if (importerErrors.length > 0) {
-      return this.toViolation(
-        'Your file compiles, but its exports do not match how they are used',
-        importerErrors,
-        root,
-      );
-    }
     const learnerExports = this.valueExports(program, learnerFile);
     const missing = this.valueExports(program, starterFile).filter((name) => !learnerExports.includes(name));
-    return missing.length === 0 ? null : missingExports(missing);
+    if (missing.length > 0) return missingExports(missing);
+    const importerErrors = importers.flatMap((path) => diagnosticsOf(program, path));
+    if (importerErrors.length === 0) return null;
+    return this.toViolation('Your file compiles, but its exports do not match how they are used', importerErrors, root);
   }
 
   /** Applies import-rule.ts. The starter has the reference's imports. */
@@ -157,7 +152,7 @@ export function diagnosticsOf(program: TS.Program, path: string): TS.Diagnostic[
   return syntactic.length > 0 ? [...syntactic] : [...program.getSemanticDiagnostics(source)];
 }
 
-/** The checks import some exports that no chapter does. */
+/** One sentence, where the compiler would report every use. */
 function missingExports(names: readonly string[]): TypeViolation {
   const title = 'Your file is missing exports that the starter has';
   const problems = [{ message: `Not exported: ${names.join(', ')}`, span: null }];

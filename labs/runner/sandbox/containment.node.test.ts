@@ -173,7 +173,7 @@ describe('a file that cannot be loaded', () => {
 
   test('because an export is missing', async () => {
     const { obstacle } = await gradeText('export const nothing = 1;\n');
-    expect(obstacle?.title).toContain('do not match how they are used');
+    expect(obstacle?.title).toContain('is missing exports');
     expect(obstacle?.details.join(' ')).toContain('ExpiryQueue');
   });
 
