@@ -161,6 +161,12 @@ describe('a shell', () => {
     expect(playground.view().shells[0]?.prompt).toBe('[zk: zoo3(CONNECTED) 1] ');
   });
 
+  test('prints a connection event once, also with a watch set', async () => {
+    const { lines = [] } = (await play('type w1 ls -w /', 'kill zoo1', 3000)).view().shells[0] ?? {};
+    const states = lines.flatMap(({ text }) => /state:(\w+)/.exec(text)?.[1] ?? []);
+    expect(states).toEqual(['SyncConnected', 'Disconnected', 'SyncConnected']);
+  });
+
   test('completes paths', async () => {
     const playground = await play('type w1 create /payout');
     expect(await playground.act(parseAction('complete w2 get /p'))).toEqual([['/payout'], '/p']);

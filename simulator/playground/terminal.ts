@@ -77,15 +77,14 @@ export class Terminal {
     const world = this.machine.isRunning ? this.machine.world : this.machine.restart();
     const shell = createPageShell({
       servers: this.servers,
-      print: (text) =>
-        text.startsWith(EVENT_HEADER)
-          ? this.print('event', text.slice(EVENT_HEADER.length))
-          : this.print('output', text),
+      print: (text) => {
+        if (!text.startsWith(EVENT_HEADER)) this.print('output', text);
+        // The client reports that it has closed only after the shell has exited.
+        else if (!shell.hasExited) this.print('event', text.slice(EVENT_HEADER.length));
+      },
       connect: (connectString, watcher, signal) => {
         this.host = connectString;
-        // The client reports that it has closed only after the shell has exited.
-        const report: typeof watcher = (event) => void (shell.hasExited || watcher(event));
-        return connect(world, connectString, { sessionTimeoutMs: SESSION_TIMEOUT_MS, watcher: report, signal });
+        return connect(world, connectString, { sessionTimeoutMs: SESSION_TIMEOUT_MS, watcher, signal });
       },
     });
     this.shell = shell;
