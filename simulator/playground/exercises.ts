@@ -106,13 +106,17 @@ export const exercises: ReadonlyMap<string, Exercise> = new Map<string, Exercise
   ],
 ]);
 
+export function isSameAction(a: Action, b: Action): boolean {
+  const wordsOf = (action: Action): string => formatAction(action).split(/\s+/).join(' ');
+  return wordsOf(a) === wordsOf(b);
+}
+
 /** How many of the steps the reader has taken, in their order and with anything in between. */
 export function stepsTaken(steps: readonly ExerciseStep[], actions: readonly Action[]): number {
-  const wordsOf = (action: Action): string => formatAction(action).split(/\s+/).join(' ');
   let count = 0;
   for (const action of actions) {
     const next = steps[count];
-    if (next !== undefined && wordsOf(next.action) === wordsOf(action)) count++;
+    if (next !== undefined && isSameAction(next.action, action)) count++;
   }
   return count;
 }

@@ -30,6 +30,8 @@ export default function Predict({ question, options, answer, children }: Props):
   const submit = (event: FormEvent): void => {
     event.preventDefault();
     setAnswered(true);
+    // The control that has the focus is about to be removed or disabled.
+    explanation.current?.querySelector('summary')?.focus();
   };
   const verdict = formatVerdict();
 

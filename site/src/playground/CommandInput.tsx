@@ -21,11 +21,12 @@ interface Editing {
   readonly line: string;
   /** How far back in the history the line is, and what the reader had typed before going back. */
   readonly recalled?: { readonly depth: number; readonly draft: string };
+  /** Set from the moment that the line is completed until it is edited. */
   readonly candidates?: readonly string[];
 }
 
 export default function CommandInput({ shell, hint, history, act, complete }: Props): ReactNode {
-  const [{ line, recalled, candidates = [] }, setEditing] = useState<Editing>({ line: '' });
+  const [{ line, recalled, candidates }, setEditing] = useState<Editing>({ line: '' });
   const run = (commands: readonly string[]): void => {
     if (commands.length === 0 && !shell.isRunning) act('start');
     for (const command of commands) act('type', command);
@@ -37,6 +38,7 @@ export default function CommandInput({ shell, hint, history, act, complete }: Pr
     setEditing({ line: history[history.length - depth] ?? draft, recalled: { depth, draft } });
   };
   const completeLine = async (): Promise<void> => {
+    setEditing({ line, candidates: [] });
     const completion = await complete(line);
     setEditing((now) => (now.line === line && completion ? completed(line, completion) : now));
   };
@@ -49,8 +51,8 @@ export default function CommandInput({ shell, hint, history, act, complete }: Pr
     // An input method uses the same keys to choose among its candidates.
     if (nativeEvent.isComposing) return;
     if (key === 'ArrowUp' || key === 'ArrowDown') recall(key === 'ArrowUp' ? 1 : -1);
-    // On an empty line, Tab moves the focus, so that the keyboard is not trapped.
-    else if (key === 'Tab' && !shiftKey && line !== '') void completeLine();
+    // Tab completes once, and then moves the focus, so that the keyboard is not trapped.
+    else if (key === 'Tab' && !shiftKey && line !== '' && candidates === undefined) void completeLine();
     else if (key === 'c' && ctrlKey && currentTarget.selectionStart === currentTarget.selectionEnd) interrupt();
     else return;
     event.preventDefault();
@@ -68,7 +70,7 @@ export default function CommandInput({ shell, hint, history, act, complete }: Pr
   };
   return (
     <form className={styles.input} onSubmit={onSubmit}>
-      <output translate="no">{candidates.join('  ')}</output>
+      <output translate="no">{candidates?.join('  ')}</output>
       <label>
         <span className={styles.prompt} translate="no">
           {shell.isBusy ? '' : shell.prompt}

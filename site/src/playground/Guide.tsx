@@ -1,42 +1,54 @@
 /** Offers the next step of an exercise or of a transcript from the book. The reader can click it or type it. */
 import Link from '@docusaurus/Link';
-import { type Exercise, exercises, stepsTaken } from '@simulator/playground/exercises.js';
-import type { PlaygroundView } from '@simulator/playground/playground.js';
+import { type Exercise, type ExerciseStep, exercises, stepsTaken } from '@simulator/playground/exercises.js';
 import type { Action, PlaygroundLink } from '@simulator/playground/playground-link.js';
-import type { ReactNode } from 'react';
+import { type ReactNode, useRef } from 'react';
 import buttons from '../components/simulation/styles.module.css';
 import styles from './playground.module.css';
+import type { RunView } from './worker';
 
 export type GuidedExercise = Partial<Exercise> & Pick<Exercise, 'steps' | 'conclusion'>;
 
 interface Props {
   readonly exercise: GuidedExercise;
   readonly isPaused: boolean;
-  readonly view: PlaygroundView;
+  readonly view: RunView;
   readonly onAct: (action: Action) => void;
+  /** Offered when a step does not have its result. */
+  readonly onStartOver?: () => void;
 }
 
 const INTRODUCTION =
   'The shells take the commands of zkCli.sh. Try "create /hello world" or "help". Tab completes, and ↑ recalls a command.';
 const LIMIT = 'This run has reached its limit of time or actions. Start over to continue.';
 
-export default function Guide({ exercise, isPaused, view, onAct }: Props): ReactNode {
+export default function Guide({ exercise, isPaused, view, onAct, onStartOver }: Props): ReactNode {
   const { steps, conclusion, section } = exercise;
-  const taken = stepsTaken(steps, view.actions);
+  const { taken, difference } = view.progress ?? { taken: stepsTaken(steps, view.actions), difference: null };
   const next = view.isOver ? undefined : steps[taken];
   // The next step could otherwise change the result of a command that is still waiting. With a stopped clock, it would wait forever.
   const isWaiting =
     !isPaused && view.shells.some(({ name, isBusy }) => isBusy && name === steps[taken - 1]?.action.machine);
+  const text = useRef<HTMLParagraphElement>(null);
+  const take = ({ action }: ExerciseStep): void => {
+    // The button goes away after the last step.
+    if (taken === steps.length - 1) text.current?.focus();
+    onAct(action);
+  };
   return (
-    <div className={styles.guide} data-guide>
-      <p aria-live="polite">
+    <div className={styles.guide} data-guide={difference === null ? '' : 'differs'}>
+      <p ref={text} tabIndex={-1} aria-live="polite">
         {next === undefined && <span>{view.isOver ? LIMIT : conclusion}</span>}
         {next && (
-          <span key={taken}>
+          <span key={`${taken} ${difference}`}>
             <b>
               Step {taken + 1} of {steps.length}.
             </b>{' '}
-            {next.why} <Instruction {...next.action} />
+            {difference ?? (
+              <>
+                {next.why} <Instruction {...next.action} />
+              </>
+            )}
           </span>
         )}
         {section && next === undefined && (
@@ -51,9 +63,9 @@ export default function Guide({ exercise, isPaused, view, onAct }: Props): React
           type="button"
           className={buttons.play}
           aria-disabled={isWaiting}
-          onClick={() => isWaiting || onAct(next.action)}
+          onClick={difference === null ? () => isWaiting || take(next) : onStartOver}
         >
-          {isWaiting ? 'Waiting' : 'Do it'}
+          {difference !== null ? 'Start over' : isWaiting ? 'Waiting' : 'Do it'}
         </button>
       )}
     </div>

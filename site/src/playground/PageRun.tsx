@@ -11,13 +11,20 @@ import { usePlayground } from './use-playground';
 
 export default function PageRun({ setup, ...exercise }: GuidedExercise & { readonly setup: TimedAction[] }): ReactNode {
   const [link] = useState<PlaygroundLink>({ ...NEW_RUN, servers: 1, actions: setup });
-  const { view, failure, send } = usePlayground(link, true);
+  const [steps] = useState(exercise.steps.map(({ action }) => action));
+  const { view, failure, send } = usePlayground(link, true, steps);
   if (failure !== null) return <Placeholder text={`The simulation failed: ${failure}`} />;
   if (view === null) return <Placeholder />;
   const act = (action: Action): Promise<Completion | undefined> => send((api) => api.act(action));
   return (
     <div className={styles.playground}>
-      <Guide exercise={exercise} isPaused view={view} onAct={act} />
+      <Guide
+        exercise={exercise}
+        isPaused
+        view={view}
+        onAct={act}
+        onStartOver={() => void send((api) => api.open(link, steps))}
+      />
       {view.shells.map((shell) => (
         <Terminal key={shell.name} shell={withoutGreeting(shell)} view={view} onAct={act} />
       ))}

@@ -19,8 +19,7 @@ export default function PageShells(props: {
         </LoadWhenNearViewport>
         <button type="button" className={buttons.button} onClick={() => setRunCount(runCount + 1)}>
           Start over
-        </button>{' '}
-        The steps assume that you type nothing else, and use the shell that they name.
+        </button>
       </div>
       <div hidden>{props.children}</div>
     </>

@@ -1,18 +1,17 @@
 /** A React hook that runs the Playground in a worker, and lets its time pass. */
 import type { PictureStep } from '@simulator/player/story/story.js';
-import type { PlaygroundView } from '@simulator/playground/playground.js';
-import type { PlaygroundLink } from '@simulator/playground/playground-link.js';
+import type { Action, PlaygroundLink } from '@simulator/playground/playground-link.js';
 import { type Remote, wrap } from 'comlink';
 import { useCallback, useEffect, useRef, useState } from 'react';
 import { slowMotion } from '../components/simulation/story/slow-motion';
-import type { PlaygroundApi } from './worker';
+import type { PlaygroundApi, RunView } from './worker';
 
 /** Calls the worker after all earlier calls, and then updates the view. It resolves to undefined if the run has failed. */
 export type Send = <T>(call: (api: Remote<PlaygroundApi>) => Promise<T>) => Promise<T | undefined>;
 
 interface RunningPlayground {
   /** Null until the link's actions have been repeated. */
-  readonly view: PlaygroundView | null;
+  readonly view: RunView | null;
   /** The step that the picture plays, after the one before it. */
   readonly steps: readonly PictureStep[];
   readonly failure: string | null;
@@ -21,8 +20,12 @@ interface RunningPlayground {
 
 const TICK_MS = 200;
 
-export function usePlayground(link: PlaygroundLink, isPaused: boolean): RunningPlayground {
-  const [view, setView] = useState<PlaygroundView | null>(null);
+export function usePlayground(
+  link: PlaygroundLink,
+  isPaused: boolean,
+  checkedSteps?: readonly Action[],
+): RunningPlayground {
+  const [view, setView] = useState<RunView | null>(null);
   const [steps, setSteps] = useState<readonly PictureStep[]>([]);
   const stepEndMs = useRef(0);
   const [failure, setFailure] = useState<string | null>(null);
@@ -48,9 +51,9 @@ export function usePlayground(link: PlaygroundLink, isPaused: boolean): RunningP
     const worker = new Worker(new URL('./worker.ts', import.meta.url));
     worker.onerror = ({ message }) => setFailure(message ?? 'the simulator cannot be loaded');
     queue.current = { api: wrap(worker), last: Promise.resolve() };
-    void send((api) => api.open(link));
+    void send((api) => api.open(link, checkedSteps));
     return () => worker.terminate();
-  }, [link, send]);
+  }, [link, checkedSteps, send]);
 
   const isTicking = !isPaused && failure === null && view?.isOver === false;
   useEffect(() => {
