@@ -34,7 +34,11 @@ export function sourcePages(paths: ReadonlySet<string>, program: ts.Program): Ma
   return new Map(
     Array.from(paths, (path) => {
       const contents = contentsOf(path);
-      return [sourceUrl(path), { kind: 'source', path, ...contents, ...fileContext(path, contents.text, 'source') }];
+      const answerTo = labAnsweredBy(path, contents.text);
+      return [
+        sourceUrl(path),
+        { kind: 'source', path, answerTo, ...contents, ...fileContext(path, contents.text, 'source') },
+      ];
     }),
   );
 }
@@ -52,9 +56,12 @@ function listFolder(folder: string, pages: ReadonlySet<string>): Pick<SourcePage
   return { text: names.join('\n'), links };
 }
 
+const labAnsweredBy = (path: string, text: string): string | null =>
+  (path.startsWith('chapters/') && /@lab (\d\d)/.exec(text)?.[1]) || null;
+
 function relatedPages(path: string, text: string, kind: ReferencePage['kind']): FileContext['related'] {
   const chapter = chapterOf(path);
-  const taggedLab = /@lab (\d\d)/.exec(text)?.[1];
+  const taggedLab = labAnsweredBy(path, text);
   const lab = labs.find(({ number }) => number === (taggedLab ?? chapter?.number));
   const api = ENTRY_POINTS.includes(path) ? '/api/zoowalk' : apiUrl(path);
   const labNote = taggedLab ? ' (this file is its answer)' : '';

@@ -4,7 +4,7 @@ import { visit } from 'unist-util-visit';
 import type { VFile } from 'vfile';
 import { projectPath } from '../book';
 import type { StepsData } from '../src/components/trace/format';
-import { MAX_SECTION_DEPTH, type Section } from '../src/search/index-format';
+import { MAX_SECTION_DEPTH, markAnswer, type Section } from '../src/search/index-format';
 import type { ChapterFooterData } from './remark-chapter-footer';
 
 /** By the page's path in the project. The first section, above any such heading, has no heading of its own. */
@@ -62,11 +62,12 @@ export function textOf(node: Nodes): string {
 function textsOfComponent(node: Nodes): string[] {
   const {
     'data-code': code,
+    'data-gaps': gaps,
     'data-description': description,
     'data-foot': footer,
     'data-steps': steps,
   } = propertiesOf(node);
-  if (typeof code === 'string') return [code];
+  if (typeof code === 'string') return [gaps ? markAnswer(code) : code];
   if (typeof description === 'string') return [description];
   if (typeof steps === 'string')
     return (JSON.parse(steps) as StepsData).steps

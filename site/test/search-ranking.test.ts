@@ -8,12 +8,12 @@ import { apacheMessages } from '../apache-messages.js';
 import { chapters } from '../book.js';
 import { readData } from '../generate/output.js';
 import { glossary, termId } from '../glossary.js';
-import { API_INDEX, type IndexedPage, SEARCH_INDEX_FILE } from '../src/search/index-format.js';
+import { API_INDEX, type IndexedPage, parseIndex, SEARCH_INDEX_FILE } from '../src/search/index-format.js';
 import { MAX_CONCEPTS, MAX_QUERY_LENGTH, MAX_TERMS } from '../src/search/query.js';
 import { SearchIndex } from '../src/search/ranking.js';
 
 const index = new SearchIndex([
-  ...JSON.parse(readFileSync(join(testBuildDirectory, SEARCH_INDEX_FILE), 'utf8')),
+  ...parseIndex(readFileSync(join(testBuildDirectory, SEARCH_INDEX_FILE), 'utf8'), false),
   ...readData<IndexedPage[]>(testBuildDirectory, API_INDEX),
 ]);
 

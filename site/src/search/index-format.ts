@@ -24,3 +24,9 @@ export interface IndexedPage {
   readonly breadcrumb: readonly string[];
   readonly sections: readonly Section[];
 }
+
+/** Encloses a listing that answers a lab, in characters that no page has. */
+export const markAnswer = (code: string): string => `\uE000${code}\uE001`;
+
+export const parseIndex = (json: string, hidesAnswers: boolean): IndexedPage[] =>
+  JSON.parse(json.replace(/\uE000(.*?)\uE001/g, hidesAnswers ? '' : '$1'));

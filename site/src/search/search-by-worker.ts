@@ -1,5 +1,7 @@
 /** Replaces the search plugin's module of this name (see plugins/webpack.ts), so that its box and its page ask our worker. */
+import { createStorageSlot } from '@docusaurus/theme-common';
 import { type Remote, wrap } from 'comlink';
+import { HIDE_ANSWERS_KEY } from '../hide-answers';
 import type { PluginResult, SearchWorker } from './worker';
 
 let worker: Remote<SearchWorker> | undefined;
@@ -10,8 +12,10 @@ function getWorker(): Remote<SearchWorker> | undefined {
   return worker;
 }
 
+const hidesAnswers = (): boolean => createStorageSlot(HIDE_ANSWERS_KEY).get() !== null;
+
 export async function fetchIndexesByWorker(baseUrl: string): Promise<void> {
-  await getWorker()?.load(baseUrl);
+  await getWorker()?.load(baseUrl, hidesAnswers());
 }
 
 export async function searchByWorker(
@@ -20,5 +24,5 @@ export async function searchByWorker(
   input: string,
   limit: number,
 ): Promise<PluginResult[]> {
-  return (await getWorker()?.search(baseUrl, input, limit)) ?? [];
+  return (await getWorker()?.search(baseUrl, hidesAnswers(), input, limit)) ?? [];
 }

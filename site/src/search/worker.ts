@@ -1,12 +1,12 @@
 /** Downloads the site's text (plugins/search-index.ts), indexes it, and answers queries in the search plugin's format. */
 import { expose } from 'comlink';
 import { download } from '../download';
-import { API_INDEX, type IndexedPage, SEARCH_INDEX_FILE } from './index-format';
+import { API_INDEX, type IndexedPage, parseIndex, SEARCH_INDEX_FILE } from './index-format';
 import { type Result, SearchIndex } from './ranking';
 
 export interface SearchWorker {
-  load(baseUrl: string): Promise<void>;
-  search(baseUrl: string, input: string, limit: number): Promise<PluginResult[]>;
+  load(baseUrl: string, hidesAnswers: boolean): Promise<void>;
+  search(baseUrl: string, hidesAnswers: boolean, input: string, limit: number): Promise<PluginResult[]>;
 }
 
 export interface PluginResult {
@@ -26,29 +26,30 @@ const TITLE = 0;
 const HEADING = 1;
 const CONTENT = 4;
 
-let index: Promise<SearchIndex> | undefined;
+/** By whether the reader hides the labs' answers. */
+const indexes = new Map<boolean, Promise<SearchIndex>>();
 
 expose({
-  async load(baseUrl) {
-    await getIndex(baseUrl);
+  async load(baseUrl, hidesAnswers) {
+    await getIndex(baseUrl, hidesAnswers);
   },
-  async search(baseUrl, input, limit) {
-    return (await getIndex(baseUrl)).search(input, limit).map((result, id) => toPluginResult(result, id, baseUrl));
+  async search(baseUrl, hidesAnswers, input, limit) {
+    const index = await getIndex(baseUrl, hidesAnswers);
+    return index.search(input, limit).map((result, id) => toPluginResult(result, id, baseUrl));
   },
 } satisfies SearchWorker);
 
-function getIndex(baseUrl: string): Promise<SearchIndex> {
-  index ??= loadIndex(baseUrl).catch((error) => {
-    index = undefined;
-    throw error;
-  });
+function getIndex(baseUrl: string, hidesAnswers: boolean): Promise<SearchIndex> {
+  const index = indexes.get(hidesAnswers) ?? loadIndex(baseUrl, hidesAnswers);
+  indexes.set(hidesAnswers, index);
+  index.catch(() => indexes.delete(hidesAnswers));
   return index;
 }
 
-async function loadIndex(baseUrl: string): Promise<SearchIndex> {
+async function loadIndex(baseUrl: string, hidesAnswers: boolean): Promise<SearchIndex> {
   // The file's name has no content hash, so a cached copy must be revalidated.
   const response = await fetch(baseUrl + SEARCH_INDEX_FILE, { cache: 'no-cache' });
-  return new SearchIndex([...(await response.json()), ...(await apiPages())]);
+  return new SearchIndex([...parseIndex(await response.text(), hidesAnswers), ...(await apiPages())]);
 }
 
 /** While `npm run site` is building the API pages, the search covers the book. The first search after that indexes both. */
@@ -61,7 +62,7 @@ function apiPages(): Promise<readonly IndexedPage[]> {
     };
     download<IndexedPage[]>(API_INDEX, onPending).then(
       (pages) => {
-        if (wasPending) index = undefined;
+        if (wasPending) indexes.clear();
         resolve(pages);
       },
       () => resolve([]),

@@ -18,6 +18,8 @@ export interface SourcePage extends FileContext {
   readonly text: string;
   /** In the order of the text. */
   readonly links: readonly SourceLink[];
+  /** The number of the lab whose reference solution this is. */
+  readonly answerTo: string | null;
 }
 
 /** The line and the column count from zero. A tuple, because a file has hundreds. */
