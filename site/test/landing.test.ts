@@ -153,13 +153,6 @@ describeSite('the landing page', (site) => {
     });
   });
 
-  test('forwards a link to a run to the Playground', async () => {
-    await site.visit('/?run=three-workers&seed=8', {}, async (page) => {
-      await page.locator('[data-scenario="three-workers"]').waitFor();
-      expect(page.url()).toMatch(/\/playground\/\?run=three-workers&seed=8/);
-    });
-  });
-
   test('shows a step of a tour right below the first screen', async () => {
     await site.visit('/', { viewport: LAPTOP }, async (page) => {
       const step = page.locator('[data-step="write"]');
@@ -212,9 +205,8 @@ describeSite("a story's page", (site) => {
     });
   });
 
-  test.each(['/stories/stale-ack/', '/famous-bugs/'])('a link from %s to the run with five servers opens it', (path) =>
-    site.visit(`${path}?run=stale-ack&seed=7&story=8`, {}, async (page) => {
+  test('the link from Famous bugs to the run with five servers opens it', () =>
+    site.visit('/playground/?run=stale-ack&seed=7&story=8', {}, async (page) => {
       await page.locator('[data-caption]', { hasText: 'zoo4 and zoo5 lose power' }).first().waitFor();
-    }),
-  );
+    }));
 });

@@ -38,12 +38,6 @@ describeSite('former anchors', (site) => {
     });
   });
 
-  test('a link to a run of the evening on one page replays at its step', async () => {
-    await site.visit('/one-evening/?run=quorum-write&seed=7&story=2#quorums-and-atomic-broadcast', {}, async (page) => {
-      await page.locator('[data-scenario="quorum-write"]').getByText('3 of 9').waitFor();
-    });
-  });
-
   test('a link to a section that became a page opens that page', async () => {
     await site.visit('/one-evening/#watches', {}, async (page) => {
       await page.getByRole('heading', { level: 1, name: 'Watches' }).waitFor();

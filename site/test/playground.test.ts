@@ -81,6 +81,31 @@ describeSite("the evening's shells", (site) => {
       expect(onPaper).toEqual([false, 1]);
     });
   });
+
+  test('say what differs after a slip, and the keyboard alone can start over and finish', async () => {
+    await site.visit('/one-evening/sessions/', {}, async (page) => {
+      const guide = page.locator('[data-guide]');
+      await page.locator('[data-shells]').scrollIntoViewIfNeeded();
+      await type(page, 'w1', 'create /payout/leader w1');
+      await guide.getByText(/should be ephemeral .* but it is persistent/).waitFor();
+      await guide.getByRole('button', { name: 'Start over' }).press('Enter');
+      for (const step of [1, 2, 3, 4, 5]) {
+        await guide.getByText(new RegExp(`Step ${step} of 5.* In w., type`)).waitFor();
+        await page.keyboard.press('Enter');
+      }
+      await guide.locator(':focus', { hasText: 'Closing a session deletes' }).waitFor();
+
+      await inputOf(page, 'w2').fill('ls /pay');
+      await page.keyboard.press('Tab');
+      await expect.poll(() => inputOf(page, 'w2').inputValue()).toBe('ls /payout');
+      await page.keyboard.press('Tab');
+      expect(await page.locator('input:focus').count()).toBe(0);
+
+      await page.getByLabel('Nothing: it stays').check();
+      await button(page, 'Show what happens').press('Enter');
+      expect(await page.locator(':focus').allTextContents()).toEqual(['Explanation']);
+    });
+  });
 });
 
 describeSite('the Playground', (site) => {
@@ -128,6 +153,15 @@ describeSite('the Playground', (site) => {
       await page.reload();
       await pageReady(page);
       expect(await page.locator('[data-playground]').textContent()).toBe(before);
+    });
+  });
+
+  test('keeps the time in its address while the clock runs', async () => {
+    await site.visit('/playground/?servers=1&hosts=all&do=0+type+w1+create+-e+/a&do=100+kill+w1', {}, async (page) => {
+      await button(page, 'Skip 10 s').dblclick();
+      await page.waitForURL((url) => Number(url.searchParams.get('at')) > 20_000);
+      await page.reload();
+      expect(await page.locator('[data-playground]').textContent()).not.toContain('owned by w1');
     });
   });
 

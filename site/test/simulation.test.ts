@@ -113,13 +113,6 @@ describeSite('a standalone simulation in the browser', (site) => {
     });
   });
 
-  test('a link to a run whose panel has left its chapter opens in the Playground', async () => {
-    await site.visit('/chapters/00-introduction/?run=three-workers&seed=8', {}, async (page) => {
-      await page.locator('[data-scenario="three-workers"]').waitFor();
-      expect(page.url()).toMatch(/\/playground\/\?run=three-workers&seed=8/);
-    });
-  });
-
   test('in free play, a write survives a server crash and restart', async () => {
     await site.visit('/playground/?run=free-play&seed=1', { viewport: NARROW }, async (page) => {
       const panel = await panelOn(page, 'free-play');

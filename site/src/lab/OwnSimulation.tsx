@@ -85,6 +85,7 @@ function Panel({ started: { simulator, simulation } }: { readonly started: Start
         <Simulation
           scenario={scenario}
           seed={SEED}
+          isOwnCode
           freePlay={FREE_PLAY.includes(scenario)}
           {...(flag && { [flag]: true })}
         />

@@ -2,7 +2,6 @@ import Link from '@docusaurus/Link';
 import Layout from '@theme/Layout';
 import type { ReactNode } from 'react';
 import type { LandingData } from '../../plugins/reference-pages';
-import { useForwardedRun } from '../components/simulation/use-forwarded-run';
 import Step from '../components/trace/Step';
 import RouteCards from '../routes/RouteCards';
 import StoryCards from '../stories/StoryCards';
@@ -10,7 +9,6 @@ import Hero from './Hero';
 import styles from './start-page.module.css';
 
 export default function StartPage({ data }: { readonly data: LandingData }): ReactNode {
-  useForwardedRun();
   return (
     <Layout
       title="ZooKeeper as a book with runnable code"

@@ -11,10 +11,10 @@ import {
   writePlaygroundLink,
 } from '@simulator/playground/playground-link.js';
 import type { CommandCall, Completion } from '@simulator/playground/terminal.js';
-import { lazy, type ReactNode, Suspense, useState } from 'react';
+import { type ComponentProps, lazy, type ReactNode, Suspense, useState } from 'react';
 import CopyLink from '../components/simulation/CopyLink';
 import Placeholder from '../components/simulation/Placeholder';
-import { useQueryInUrl } from '../components/simulation/run-url';
+import { useQueryInUrl, useSetQuery } from '../components/simulation/run-url';
 import buttons from '../components/simulation/styles.module.css';
 import Guide, { exerciseOf } from './Guide';
 import styles from './playground.module.css';
@@ -30,10 +30,11 @@ const SKIP_MS = 10_000;
 export default function Playground(): ReactNode {
   const [{ link, problem }, setStart] = useState(readAddress);
   const [runCount, setRunCount] = useState(0);
+  const setQuery = useSetQuery();
   const startOver = (): void => {
     const isPaused = exercises.get(link.exercise ?? '')?.isPaused ?? false;
     const fresh = { ...link, knowsAllHosts: true, actions: [], atMs: 0, isPaused };
-    history.replaceState(history.state, '', writePlaygroundLink(fresh));
+    setQuery(writePlaygroundLink(fresh));
     setStart({ link: fresh, problem: null });
     setRunCount(runCount + 1);
   };
@@ -44,7 +45,7 @@ export default function Playground(): ReactNode {
           The link cannot be opened, because {problem}. This is a new run.
         </p>
       )}
-      <Run key={runCount} link={link} onStartOver={startOver} />
+      <Run key={runCount} link={link} isRestart={runCount > 0} onStartOver={startOver} />
     </>
   );
 }
@@ -58,15 +59,29 @@ function readAddress(): { readonly link: PlaygroundLink; readonly problem: strin
   }
 }
 
-function Run({ link, onStartOver }: { readonly link: PlaygroundLink; readonly onStartOver: () => void }): ReactNode {
+function Run({
+  link,
+  isRestart,
+  onStartOver,
+}: {
+  readonly link: PlaygroundLink;
+  readonly isRestart: boolean;
+  readonly onStartOver: () => void;
+}): ReactNode {
   const [isPaused, setPaused] = useState(link.isPaused);
   const [opened, setOpened] = useState<{ readonly line: string; readonly entries: EnsembleEntry[] } | null>(null);
   const { view, steps, failure, send } = usePlayground(link, isPaused);
   const { actions, atMs } = view ?? link;
-  const query = writePlaygroundLink({ ...link, actions, isPaused, atMs: isPaused ? atMs : link.atMs });
+  // Before the first action, time changes nothing, so the address stays as the reader opened it.
+  const query = writePlaygroundLink({
+    ...link,
+    actions,
+    isPaused,
+    atMs: actions.length > 0 || isPaused ? atMs : link.atMs,
+  });
   const isLinkable = query.length <= MAX_QUERY_LENGTH;
-  const url = useQueryInUrl(isLinkable ? query : '');
-  const startOver = <Button text="Start over" onClick={onStartOver} />;
+  useQueryInUrl(isLinkable ? query : '');
+  const startOver = <Button text="Start over" autoFocus={isRestart} onClick={onStartOver} />;
   if (failure !== null) {
     return (
       <div className={buttons.failed} role="alert">
@@ -90,7 +105,7 @@ function Run({ link, onStartOver }: { readonly link: PlaygroundLink; readonly on
         <Button text={isPaused ? 'Start clock' : 'Stop clock'} onClick={() => setPaused(!isPaused)} />
         <Button text="Skip 10 s" onClick={() => void send((api) => api.advance(SKIP_MS))} />
         {startOver}
-        {isLinkable ? <CopyLink url={url} text="Copy a link" /> : <small>The run is too long for a link.</small>}
+        {isLinkable ? <CopyLink query={query} text="Copy a link" /> : <small>The run is too long for a link.</small>}
       </div>
       <div className={styles.shells}>
         {view.shells.map((shell) => (
@@ -106,9 +121,9 @@ function Run({ link, onStartOver }: { readonly link: PlaygroundLink; readonly on
   );
 }
 
-function Button({ text, onClick }: { readonly text: string; readonly onClick: () => void }): ReactNode {
+function Button({ text, ...props }: { readonly text: string } & ComponentProps<'button'>): ReactNode {
   return (
-    <button type="button" className={buttons.button} onClick={onClick}>
+    <button type="button" className={buttons.button} {...props}>
       {text}
     </button>
   );

@@ -5,7 +5,6 @@ import PaginatorNavLink from '@theme/PaginatorNavLink';
 import type { ReactNode } from 'react';
 import type { StoryPageData } from '../../plugins/story-pages';
 import BookSimulation from '../components/simulation/BookSimulation';
-import { useForwardedRun } from '../components/simulation/use-forwarded-run';
 import { previewOf } from '../preview-image';
 import { EVENING_TITLE, EVENING_URL } from '../routes/steps';
 import styles from './stories.module.css';
@@ -13,7 +12,6 @@ import styles from './stories.module.css';
 export default function StoryPage({ data }: { readonly data: StoryPageData }): ReactNode {
   const { story, flag, seed, previous, next } = data;
   const { scenario, title, description, chapter } = story;
-  useForwardedRun();
   return (
     <Layout title={title} description={description}>
       <PageMetadata image={previewOf(story.href)} />

@@ -1,20 +1,23 @@
 import { type ReactNode, useState } from 'react';
+import { useSetQuery } from './run-url';
 import styles from './styles.module.css';
 
-export default function CopyLink({ url, text }: { readonly url: string; readonly text: string }): ReactNode {
-  const [result, setResult] = useState({ url: '', text: '' });
+export default function CopyLink({ query, text }: { readonly query: string; readonly text: string }): ReactNode {
+  const [result, setResult] = useState<string | null>(null);
+  const setQuery = useSetQuery();
   const copy = async (): Promise<void> => {
-    history.replaceState(history.state, '', url);
+    setQuery(query);
     // Browsers offer the clipboard only on HTTPS and localhost.
-    const isCopied = await navigator.clipboard?.writeText(url).then(
+    const isCopied = await navigator.clipboard?.writeText(location.href).then(
       () => true,
       () => false,
     );
-    setResult({ url, text: isCopied ? 'Link copied' : 'The link is in the address bar' });
+    setResult(isCopied ? 'Link copied' : 'The link is in the address bar');
   };
+  const forget = (): void => setResult(null);
   return (
-    <button type="button" className={styles.button} onClick={() => void copy()}>
-      {result.url === url ? result.text : text}
+    <button type="button" className={styles.button} onClick={() => void copy()} onBlur={forget} onPointerLeave={forget}>
+      {result ?? text}
     </button>
   );
 }

@@ -10,14 +10,14 @@ interface Props {
   readonly scenario: string;
   readonly run: Run;
   readonly inputs: Inputs;
-  /** The link to the current step. */
-  readonly url: string;
+  /** Of the link to the current step; null if no link can reproduce the run. */
+  readonly query: string | null;
   readonly hasTally: boolean;
   /** Starts again without the reader's actions. */
   readonly onRestart: (changes: Partial<Inputs>) => void;
 }
 
-export default function Footer({ scenario, run, inputs, url, hasTally, onRestart }: Props): ReactNode {
+export default function Footer({ scenario, run, inputs, query, hasTally, onRestart }: Props): ReactNode {
   const { seed, choices, actions } = inputs;
   return (
     <footer className={styles.options}>
@@ -40,7 +40,7 @@ export default function Footer({ scenario, run, inputs, url, hasTally, onRestart
             Undo everything
           </button>
         )}
-        <CopyLink url={url} text="Copy a link to this step" />
+        {query !== null && <CopyLink query={query} text="Copy a link to this step" />}
         {hasTally && <Outcomes key={JSON.stringify(choices)} world={run.world} scenario={scenario} choices={choices} />}
       </div>
     </footer>

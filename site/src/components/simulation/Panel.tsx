@@ -29,6 +29,8 @@ export interface PanelProps {
   readonly freePlay?: boolean;
   /** Makes the title a heading of level 2, for a panel that precedes its page's first section. */
   readonly topLevel?: boolean;
+  /** The run needs the reader's file, so it offers no link to share. */
+  readonly isOwnCode?: boolean;
 }
 
 export default function Panel(props: PanelProps): ReactNode {
@@ -67,7 +69,13 @@ function LoadedPanel(props: LoadedProps): ReactNode {
   const [packetFrame, setPacketFrame] = useState(link?.mode === 'packets' ? link.step : null);
   const [view, setView] = useState(link?.view ?? null);
   const frame = packetFrame === null ? null : Math.min(packetFrame, run.frames.length - 1);
-  const url = useRunInUrl({ scenario, inputs, view, mode: frame === null ? 'story' : 'packets', step: frame ?? index });
+  const query = useRunInUrl({
+    scenario,
+    inputs,
+    view,
+    mode: frame === null ? 'story' : 'packets',
+    step: frame ?? index,
+  });
   const panel = useRef<HTMLElement>(null);
   useScrollToLink(panel, link !== null);
   const titleId = useId();
@@ -116,7 +124,7 @@ function LoadedPanel(props: LoadedProps): ReactNode {
         scenario={scenario}
         run={run}
         inputs={inputs}
-        url={url}
+        query={props.isOwnCode ? null : query}
         hasTally={!freePlay}
         onRestart={(changes) => {
           story.restart(changes);

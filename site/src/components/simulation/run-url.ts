@@ -1,9 +1,10 @@
 /** Keeps a run in the page's URL, and restores it from there. */
+import { useHistory, useLocation } from '@docusaurus/router';
 import { linkedScenario, type RunLink, RunLinkError, readRunLink, writeRunLink } from '@simulator/player/run-link.js';
-import { useEffect, useState } from 'react';
+import { useEffect, useEffectEvent, useRef, useState } from 'react';
 
-/** Browsers limit how often a page may change its URL, and dragging the slider would exceed that. */
-const URL_DELAY_MS = 250;
+/** Browsers limit how often a page may change its URL. A running clock or a dragged slider would exceed that. */
+const URL_INTERVAL_MS = 400;
 
 interface LinkedRun {
   /** Null unless the URL holds a valid run of this scenario. */
@@ -28,21 +29,31 @@ export function useLinkedRun(scenario: string): LinkedRun {
 
 /**
  * Makes the address bar follow the run, once the reader has changed something.
- * @returns the URL of the run
+ * @returns the query of the run
  */
 export const useRunInUrl = (link: RunLink): string =>
-  useQueryInUrl(writeRunLink('', link), writeRunLink(location.search, link));
+  useQueryInUrl(writeRunLink('', link), writeRunLink(useLocation().search, link));
 
 /** @param fullQuery also has the page's other parameters, whose changes are not the reader's */
 export function useQueryInUrl(query: string, fullQuery = query): string {
-  const url = location.origin + location.pathname + fullQuery;
-  const [untouchedQuery, setUntouchedQuery] = useState<string | null>(query);
-  if (untouchedQuery !== null && untouchedQuery !== query) setUntouchedQuery(null);
-  const isActive = untouchedQuery === null;
+  const setQuery = useSetQuery();
+  const written = useRef({ query, atMs: Number.NEGATIVE_INFINITY });
+  const write = useEffectEvent((): void => {
+    written.current = { query, atMs: performance.now() };
+    setQuery(fullQuery);
+  });
   useEffect(() => {
-    if (!isActive) return;
-    const timer = setTimeout(() => history.replaceState(history.state, '', url), URL_DELAY_MS);
+    if (query === written.current.query) return;
+    const timer = setTimeout(write, Math.max(0, written.current.atMs + URL_INTERVAL_MS - performance.now()));
     return () => clearTimeout(timer);
-  }, [url, isActive]);
-  return url;
+  }, [query]);
+  return fullQuery;
+}
+
+/** After a click on a link, the address is already the next page's, while this page stays until that one has loaded. */
+export function useSetQuery(): (query: string) => void {
+  const [router, { key, pathname }] = [useHistory(), useLocation()];
+  return (query) => {
+    if (router.location.key === key) history.replaceState(history.state, '', pathname + query);
+  };
 }
