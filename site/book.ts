@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import capstone from '../labs/33-outlook/lab';
-import { EVENING, labStep, type Step, zabStep } from './src/routes/steps';
+import { CAPSTONE, EVENING, labStep, type Step, zabStep } from './src/routes/steps';
 
 /** The absolute project root. Page paths are relative to it and use `/`. */
 export const project = join(__dirname, '..');
@@ -140,8 +140,6 @@ export const labs: readonly Lab[] = (pathExists('labs') ? readdirSync(join(proje
   .filter((folder) => /^\d\d-/.test(folder) && pathExists(`labs/${folder}/README.md`))
   .sort()
   .map((folder) => ({ number: folder.slice(0, 2), folder, page: `labs/${folder}/README.md` }));
-
-export const CAPSTONE: string = '33-outlook';
 
 /** The capstone's steps, from its manifest. Each has a page, whose URL is its path. */
 export const zabSteps: readonly (Step & { readonly page: string })[] = (capstone.steps ?? []).map(

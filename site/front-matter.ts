@@ -2,7 +2,6 @@
 import { basename, dirname } from 'node:path';
 import {
   appendices,
-  CAPSTONE,
   type Chapter,
   type ChapterPage,
   chapterOf,
@@ -20,7 +19,7 @@ import {
 import movedSections from './moved-sections.json';
 import { teachingOrder } from './reading-routes';
 import { previewOf } from './src/preview-image';
-import { EVENING, EVENING_URL, labStep, tourStep } from './src/routes/steps';
+import { CAPSTONE, EVENING, EVENING_URL, labStep, tourStep } from './src/routes/steps';
 
 type FrontMatter = Readonly<Record<string, unknown>>;
 

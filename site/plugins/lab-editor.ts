@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import type { Plugin } from '@docusaurus/types';
 import { type LabManifest, labModuleOf } from '../../labs/runner/manifest';
 import { routePath } from '../../scripts/site/address.node';
-import { CAPSTONE, chapterUrl, labEditorUrl, labs, labUrl, project, zabSteps } from '../book';
+import { chapterUrl, labEditorUrl, labs, labUrl, project, zabSteps } from '../book';
 import { readProjectFile } from '../project-file';
 import type { LabProgram, Modules } from '../src/lab/runtime/library';
+import { CAPSTONE } from '../src/routes/steps';
 import { type ScenarioFlag, scenarioFlagOf } from './remark-simulations';
 import { namesVersion } from './renames';
 

@@ -78,6 +78,7 @@ describeSite('a lab in the browser', (site) => {
           .locator('[data-mark]')
           .evaluateAll((cells) => cells.map((cell) => cell.getAttribute('data-mark')));
       await button(formerLeader, 'Kill').click();
+      expect(await button(panel, /Copy a link/).count()).toBe(0);
       await button(formerLeader, 'Restart').waitFor();
       await panel.locator('[data-stage]').press('End');
       await panel.locator('[data-card="zoo2"]', { hasText: 'leader' }).waitFor();
@@ -187,7 +188,10 @@ describeSite('a lab in the browser', (site) => {
       expect(await page.locator('[data-player]').count()).toBe(0);
       expect(await suggestions.allTextContents()).toEqual(['A fast write path', 'Build Zab', 'The data tree']);
       await suggestions.nth(1).click();
-      await page.waitForURL('**/labs/33-outlook/');
+      await page.getByRole('heading', { level: 1, name: 'Build Zab' }).waitFor();
+      await page.goBack();
+      await page.reload();
+      expect(await page.locator('[data-last-grade]').textContent()).toBe('ResultsLast grade: 20 of 20 points.');
     });
   });
 
@@ -207,6 +211,13 @@ describeSite('a lab in the browser', (site) => {
       // The step survives a reload, and a slip that breaks the one before it.
       await enterCode(page, naive?.text.replace('host.serve();', '') ?? '');
       await page.reload();
+      await page.getByText('Continue with the page of step 2.').waitFor();
+      expect(await page.locator('[data-last-grade]').textContent()).toMatch(/step 2 of 10\.The file has changed/);
+      page.once('dialog', (dialog) => void dialog.accept());
+      await button(page, 'Reset').click();
+      await page.getByText('Begin with the page of step 1.').waitFor();
+      await page.keyboard.press('ControlOrMeta+z');
+      await page.getByText('Continue with the page of step 2.').waitFor();
       expect(await runChecks(page)).toBe('Check t1 fails.');
       expect(await page.locator('[data-regression]').textContent()).toContain('Step 1 passed before');
       expect(await page.locator('[data-results]').textContent()).not.toMatch(/\d points/);
@@ -240,14 +251,31 @@ describeSite('a lab in the browser', (site) => {
 
   test('work survives a reload, and moves to and from a file', async () => {
     await site.visit(EDITOR, {}, async (page) => {
-      const file = { name: 'mine.ts', mimeType: 'text/plain', buffer: Buffer.from('\ufeff// é <b>\r\nexport {};\r\n') };
+      const file = {
+        name: 'mine.ts',
+        mimeType: 'text/plain',
+        buffer: Buffer.from('\ufeff// é <b>\r\nexport class ElectionRound {}\r\n'),
+      };
       await page.locator('input[type="file"]').setInputFiles(file);
       await page.locator('.cm-content').getByText('// é <b>').waitFor();
       await page.reload();
       await pageReady(page);
       const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download').click()]);
       expect(download.suggestedFilename()).toBe('election-round.ts');
-      expect(readFileSync(await download.path(), 'utf8')).toBe('// é <b>\nexport {};\n');
+      expect(readFileSync(await download.path(), 'utf8')).toBe('// é <b>\nexport class ElectionRound {}\n');
+    });
+  });
+
+  test.each([
+    ['', 'mine.ts is empty. Open your election-round.ts.'],
+    [readText(projectWorkspace.starterFile(findLab(labs, '14'))), 'mine.ts is not a file of this lab.'],
+  ])('a file that is not for this lab is refused (%#)', async (text, message) => {
+    await site.visit(EDITOR, {}, async (page) => {
+      await page
+        .locator('input[type="file"]')
+        .setInputFiles({ name: 'mine.ts', mimeType: '', buffer: Buffer.from(text) });
+      await page.getByText(message).waitFor();
+      expect(await button(page, 'Reset').isDisabled()).toBe(true);
     });
   });
 

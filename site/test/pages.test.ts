@@ -325,11 +325,23 @@ describeSite('navigation', (site) => {
   test.each([
     ['its page', '/labs/17-leader', 'chapter 17'],
     ['its editor', '/labs/17-leader/editor', 'the chapter'],
-    ['npm run site 17', chapterPage('17'), null],
-  ])('a reader who comes from a lab through %s finds the answers hidden, and can show them', async (_, path, name) => {
+  ])('a lab offers the switch on %s, and leaves it to the reader', async (_, path, name) => {
     await site.visit(path, {}, async (page) => {
+      const listing = page.locator('figure[data-lab-answer]').first();
+      const chapter = page.getByRole('link', { name, exact: true }).first();
+      await chapter.click();
+      await listing.getByText('Answer to lab 17').waitFor();
+      await page.goBack();
+      await listing.waitFor({ state: 'detached' });
+      await page.getByLabel('I am doing the labs: hide the answers').check();
+      await chapter.click();
+      await listing.getByText('// You write this in lab').waitFor();
+    });
+  });
+
+  test('npm run site 17 hides the answers, and a reload does not undo showing them', async () => {
+    await site.visit(chapterPage('17'), {}, async (page) => {
       const gap = page.locator('figure[data-lab-answer]').first().getByText('// You write this in lab');
-      if (name !== null) await page.getByRole('link', { name, exact: true }).first().click();
       await gap.waitFor();
       await page.getByLabel('I am doing the labs: hide the answers').uncheck();
       await page.reload();
@@ -338,12 +350,29 @@ describeSite('navigation', (site) => {
     });
   });
 
-  test('a lab that is reached without a page load hides the answers too', async () => {
+  test('a source page shows a hidden answer only on request, at the linked line', async () => {
+    await site.visit(chapterPage('17'), {}, async (page) => {
+      await page.locator('figure[data-lab-answer] figcaption a').first().click();
+      const reveal = page.getByRole('button', { name: 'Show the answer', exact: true });
+      await reveal.waitFor();
+      expect(await page.locator('main').textContent()).not.toContain('this.outstanding.push(proposal)');
+      await reveal.click();
+      expect(await page.locator('main').textContent()).toContain('this.outstanding.push(proposal)');
+      expect((await page.locator('code[data-named]').boundingBox())?.y).toBeLessThan(400);
+    });
+  });
+
+  test('the search shows an answer only until the reader hides it', async () => {
     await site.visit('/chapters/17-leader', {}, async (page) => {
-      await page.locator('article a[href$="/labs/17-leader/"]').first().click();
-      await page.getByRole('link', { name: 'Do this lab in your browser' }).waitFor();
-      await page.getByRole('link', { name: 'chapter 17', exact: true }).first().click();
-      await page.getByText('// You write this in lab').first().waitFor();
+      const excerptsFor = async (query: string): Promise<string> => {
+        await focusSearch(page);
+        await suggestionsFor(page, query);
+        return (await page.locator('[class*="hitTitle_"]').allTextContents()).join('\n');
+      };
+      expect(await excerptsFor('this.outstanding.push(proposal)')).toContain('lastProposedZxid =');
+      await page.keyboard.press('Escape');
+      await page.getByLabel('I am doing the labs: hide the answers').check();
+      expect(await excerptsFor('this.outstanding.push(proposal);')).not.toContain('lastProposedZxid =');
     });
   });
 

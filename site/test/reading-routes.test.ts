@@ -132,16 +132,6 @@ describeSite('following a route', (site) => {
     });
   });
 
-  test("a step's page hides the answers before its scripts have loaded", async () => {
-    await site.visit(stepOf('zab 2').href, {}, async (page) => {
-      await page.evaluate(() => localStorage.clear());
-      await page.route('**/*.js', (route) => route.fulfill({ contentType: 'text/javascript', body: '' }));
-      await page.reload();
-      expect(await page.evaluate(() => localStorage.getItem('zoowalk.hideAnswers'))).toBe('true');
-      await page.unrouteAll();
-    });
-  });
-
   test.each([
     [{ width: 1366, height: 768 }, 300],
     [{ width: 375, height: 667 }, 60],

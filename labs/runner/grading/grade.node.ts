@@ -22,6 +22,7 @@ import {
   isCornerCase,
   isGapCorrect,
   type Layer,
+  pointsOf,
 } from './result.js';
 
 export interface GradeOptions {
@@ -180,10 +181,9 @@ class Grader {
 
   result(): GradeResult {
     const { lab, checks, obstacle } = this;
-    const sum = (results: readonly CheckResult[]): number => results.reduce((total, { points }) => total + points, 0);
     const result: GradeResult = {
       lab: lab.folder,
-      points: obstacle?.layer === 'types' ? 0 : sum(checks.filter(({ state }) => state === 'passed')),
+      points: obstacle?.layer === 'types' ? 0 : pointsOf(checks),
       of: lab.manifest.points,
       state: this.state,
       layers: {

@@ -174,6 +174,10 @@ export function firstFailure({ checks }: Pick<GradeResult, 'checks'>): CheckResu
   return failed.find((check) => !isCornerCase(check)) ?? failed[0] ?? null;
 }
 
+/** The points of the checks that have passed. */
+export const pointsOf = (checks: readonly CheckResult[]): number =>
+  checks.reduce((sum, { state, points }) => sum + (state === 'passed' ? points : 0), 0);
+
 export const hasFailure = (result: GradeResult): boolean => result.obstacle !== null || firstFailure(result) !== null;
 
 /** The seed with which a check can be replayed; null if it has none, or it is a teacher's or a budget's. */

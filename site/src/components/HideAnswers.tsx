@@ -1,6 +1,5 @@
 /** The site-wide switch that replaces the lab answers in listings with the starter's gaps. */
-import { useStorageSlot } from '@docusaurus/theme-common';
-import { createContext, type ReactNode, useContext, useEffect } from 'react';
+import { createContext, type ReactNode, useContext } from 'react';
 import { HIDE_ANSWERS_KEY } from '../hide-answers';
 import { useStoredText } from '../use-stored-text';
 import styles from './snippet.module.css';
@@ -10,14 +9,7 @@ export const AlwaysHideAnswers = createContext(false);
 
 export function useAnswersHidden(): readonly [isHidden: boolean, setHidden: (isHidden: boolean) => void] {
   const [value, store] = useStoredText(HIDE_ANSWERS_KEY);
-  return [useContext(AlwaysHideAnswers) || value !== null, (isHidden) => store(isHidden ? 'true' : null)];
-}
-
-/** Turns the switch on, so that every way from a lab to a chapter finds the answers hidden. */
-export function HideAnswersFromNowOn(): ReactNode {
-  const [, slot] = useStorageSlot(HIDE_ANSWERS_KEY);
-  useEffect(() => slot.set('true'), [slot]);
-  return null;
+  return [useContext(AlwaysHideAnswers) || value !== null, (isHidden) => store(() => (isHidden ? 'true' : null))];
 }
 
 export default function HideAnswers(): ReactNode {

@@ -13,12 +13,14 @@ import {
   useRef,
 } from 'react';
 import styles from './editor.module.css';
+import type { SavedFile } from './saved-file';
 import { typeSupport } from './types/editor-extension';
 import type { TypeClient } from './types/type-client';
 
 export interface EditorHandle {
   /** Puts the cursor on a one-based line, and scrolls to it. */
   showLine(line: number): void;
+  focus(): void;
 }
 
 interface Props {
@@ -26,34 +28,26 @@ interface Props {
   readonly types: TypeClient;
   /** In a window that is wide enough, the font is sized so that the comments of this text do not wrap. */
   readonly starter: string;
-  /** A value that does not come from `onChange` replaces the text, as one edit that can be undone. */
-  readonly value: string;
-  readonly onChange: (value: string) => void;
+  /** A change that does not come from the editor replaces the text, as one edit that can be undone. */
+  readonly file: SavedFile;
   /** Called for Ctrl+Enter and Ctrl+S. */
   readonly onSubmit: () => void;
   readonly ref: Ref<EditorHandle>;
 }
 
 /** A CodeMirror editor for TypeScript. Tab moves the focus, so the editor does not trap the keyboard. */
-export default function Editor({ label, types, starter, value, onChange, onSubmit, ref }: Props): ReactNode {
+export default function Editor({ label, types, starter, file, onSubmit, ref }: Props): ReactNode {
   const container = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView | null>(null);
-  /** Texts that were reported and have not come back as `value` yet. React can render them after later keystrokes. */
-  const reported = useRef<string[]>([]);
-  const report = useEffectEvent((text: string): void => {
-    reported.current.push(text);
-    onChange(text);
-  });
   const submit = useEffectEvent((): boolean => {
     onSubmit();
     return true;
   });
-  const initialText = useRef(value);
 
   useEffect(() => {
     const editor = new EditorView({
       parent: container.current ?? undefined,
-      doc: initialText.current,
+      doc: file.state.text,
       extensions: [
         keymap.of(['Mod-Enter', 'Mod-s'].map((key) => ({ key, run: () => submit() }))),
         basicSetup,
@@ -62,21 +56,27 @@ export default function Editor({ label, types, starter, value, onChange, onSubmi
         syntaxHighlighting(classHighlighter),
         EditorView.lineWrapping,
         EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
-        EditorView.updateListener.of(({ docChanged, state }) => docChanged && report(state.doc.toString())),
+        EditorView.updateListener.of(({ docChanged, state }) => {
+          if (docChanged && state.doc.toString() !== file.state.text) file.edit({ text: state.doc.toString() });
+        }),
       ],
     });
     view.current = editor;
-    return () => editor.destroy();
-  }, [label, types]);
-
-  useEffect(() => {
-    const editor = view.current;
-    const isEcho = reported.current.splice(0, reported.current.lastIndexOf(value) + 1).length > 0;
-    if (isEcho || editor === null || editor.state.doc.toString() === value) return;
-    editor.dispatch({ changes: { from: 0, to: editor.state.doc.length, insert: value } });
-  }, [value]);
+    // Not through React, which may render only after the next keystroke.
+    const unsubscribe = file.subscribe(() => {
+      const [{ doc, selection }, insert] = [editor.state, file.state.text];
+      if (insert === doc.toString()) return;
+      const anchor = Math.min(selection.main.head, insert.length);
+      editor.dispatch({ changes: { from: 0, to: doc.length, insert }, selection: { anchor }, userEvent: 'replace' });
+    });
+    return () => {
+      unsubscribe();
+      editor.destroy();
+    };
+  }, [label, types, file]);
 
   useImperativeHandle(ref, () => ({
+    focus: () => view.current?.focus(),
     showLine(line) {
       const editor = view.current;
       if (editor === null) return;

@@ -37,7 +37,10 @@ export default function FileActions({ lab, source, onReplace, onProblem }: Props
     const migrated = await migrateInWorker(lab, original, 'file');
     setOpening(false);
     // The picker is gone if the reader has left the page.
-    if (picker.current !== null) replace(migrated ?? original, file.name, migrated !== null);
+    if (picker.current === null) return;
+    if (sharesExport(migrated ?? original, lab.starter)) replace(migrated ?? original, file.name, migrated !== null);
+    else
+      onProblem(`${file.name} is ${text.trim() ? 'not a file of this lab' : 'empty'}. Open your ${lab.manifest.file}.`);
   };
   return (
     <span className={styles.actions}>
@@ -74,6 +77,12 @@ export function downloadText(fileName: string, text: string): void {
   const href = URL.createObjectURL(new Blob([text], { type: 'application/octet-stream' }));
   Object.assign(document.createElement('a'), { href, download: fileName }).click();
   URL.revokeObjectURL(href);
+}
+
+/** Whether the text declares anything that the starter exports. */
+function sharesExport(text: string, starter: string): boolean {
+  const exported = starter.matchAll(/^export (?:\w+ )?(?:class|const|function) (\w+)/gm);
+  return [...exported].some(([, name]) => new RegExp(`\\b(as|class|const|function)\\s+${name}\\b`).test(text));
 }
 
 /** @returns null for binary data and for other encodings */

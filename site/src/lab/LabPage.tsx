@@ -5,7 +5,7 @@ import Layout from '@theme/Layout';
 import { lazy, type ReactNode, Suspense } from 'react';
 import { hasSlowStarter } from '../../../labs/runner/manifest';
 import type { LabData } from '../../plugins/lab-editor';
-import { HideAnswersFromNowOn } from '../components/HideAnswers';
+import HideAnswers from '../components/HideAnswers';
 import NextStep from '../routes/NextStep';
 import { labStep } from '../routes/steps';
 import styles from './lab.module.css';
@@ -22,10 +22,12 @@ export default function LabPage({ data }: { readonly data: LabData }): ReactNode
         {/* A search should find the lab's task instead. */}
         <meta name="robots" content="noindex" />
       </Head>
-      <HideAnswersFromNowOn key={folder} />
       <main className={styles.page}>
-        <h1>{title}</h1>
-        <Instructions data={data} />
+        <header className={styles.header}>
+          <h1>{title}</h1>
+          <HideAnswers />
+        </header>
+        {!manifest.steps && <Instructions data={data} />}
         <BrowserOnly fallback={<p className={styles.placeholder}>The editor requires JavaScript.</p>}>
           {() => (
             <Suspense fallback={<p className={styles.placeholder}>The editor is loading …</p>}>
@@ -39,15 +41,7 @@ export default function LabPage({ data }: { readonly data: LabData }): ReactNode
   );
 }
 
-function Instructions({ data: { manifest, taskHref, chapterHref, stepHrefs } }: { readonly data: LabData }): ReactNode {
-  if (manifest.steps) {
-    return (
-      <p>
-        Begin with <Link to={stepHrefs[0]}>the page of step 1</Link>. After each run of the checks, the results lead to
-        the page of the step that you are on.
-      </p>
-    );
-  }
+function Instructions({ data: { manifest, taskHref, chapterHref } }: { readonly data: LabData }): ReactNode {
   return (
     <p>
       Read <Link to={taskHref}>the task</Link> first, and consult <Link to={chapterHref}>the chapter</Link> as needed.{' '}

@@ -5,7 +5,14 @@ import { isMissedChallenge } from '../../../labs/runner/checks/budget';
 import { capOf, describeViolations } from '../../../labs/runner/grading/cap';
 import { type Place, placeAfter } from '../../../labs/runner/grading/place';
 import { type Bests, describeRecords, withNewBests } from '../../../labs/runner/grading/records';
-import { type CheckResult, firstFailure, isStep, LAYERS, publicSeedOf } from '../../../labs/runner/grading/result';
+import {
+  type CheckResult,
+  firstFailure,
+  isStep,
+  LAYERS,
+  pointsOf,
+  publicSeedOf,
+} from '../../../labs/runner/grading/result';
 import { topicName } from '../../../labs/runner/manifest';
 import { formatLayerScore, LAYER_LABELS } from '../../../labs/runner/report/outline';
 import { AFTER_FIRST_LAB } from '../../../labs/runner/report/suggestions';
@@ -216,7 +223,7 @@ function Layer({ label, checks, onWatch }: LayerProps): ReactNode {
     <details className={styles.layer} open={checks.some(({ timeline }) => timeline)}>
       <summary>
         <Mark state={state} /> {label}{' '}
-        <span className={styles.note}>{formatLayerScore(sumPoints(checks.filter(hasPassed)), sumPoints(checks))}</span>
+        <span className={styles.note}>{formatLayerScore(pointsOf(checks), sumPoints(checks))}</span>
       </summary>
       <ul>
         {checks.map((check) => (

@@ -1,13 +1,16 @@
 /** The landing page's first screen. */
 import Link from '@docusaurus/Link';
 import type { ReactNode } from 'react';
-import { EVENING_TITLE, EVENING_URL } from '../routes/steps';
+import { EVENING_TITLE, EVENING_URL, zabStep } from '../routes/steps';
+import { useCapstoneStep } from '../routes/use-capstone-step';
 import { useProgress } from '../routes/use-progress';
 import styles from './hero.module.css';
 import LiveEnsemble from './LiveEnsemble';
 
 export default function Hero(): ReactNode {
-  const { next } = useProgress();
+  const [{ next: unchecked }, reached] = [useProgress(), useCapstoneStep()];
+  // A reader of the capstone need not check off the steps that their code passes.
+  const next = unchecked?.id === zabStep(1) ? (reached ?? unchecked) : unchecked;
   return (
     <div className={styles.hero}>
       <div className={styles.words}>

@@ -26,6 +26,7 @@ export interface RoutesData {
 
 export const ROUTES_PLUGIN: string = 'zoowalk-reading-routes';
 export const ROUTES_URL: string = '/routes';
+export const CAPSTONE: string = '33-outlook';
 export const EVENING: string = 'evening';
 export const EVENING_TITLE: string = 'ZooKeeper in one evening';
 export const EVENING_URL: string = '/one-evening';

@@ -1,9 +1,11 @@
 /** The route that the reader has chosen and the steps that they have finished, kept in the browser's local storage. */
 import { usePluginData } from '@docusaurus/useGlobalData';
 import { useStoredText } from '../use-stored-text';
-import { ROUTES_PLUGIN, type Route, type RoutesData, type Step, stepIdsOf, tourStep } from './steps';
+import { EVENING, ROUTES_PLUGIN, type Route, type RoutesData, type Step, stepIdsOf, tourStep } from './steps';
 
 const ROUTE_KEY = 'zoowalk.route';
+/** The path of the evening's page that the reader last opened, other than the first. */
+export const EVENING_PLACE_KEY: string = 'zoowalk.evening';
 const DONE_KEY = 'zoowalk.finished';
 /** From releases in which a chapter's number stood for both its lesson and its tour. */
 const RELEASED_DONE_KEY = 'zoowalk.done';
@@ -16,6 +18,7 @@ export interface Progress extends RoutesData {
    */
   readonly next: Step | null;
   choose(route: Route | null): void;
+  /** An unfinished evening leads to the page at which the reader has stopped. */
   step(id: string): Step;
   stepsOf(route: Route): Step[];
   /** A finished step counts on every route. */
@@ -32,10 +35,17 @@ export function useProgress(): Progress {
   const [releasedIds] = useStoredText(RELEASED_DONE_KEY);
   const withTour = (id: string): string[] =>
     steps.some((each) => each.id === tourStep(id)) ? [id, tourStep(id)] : [id];
-  const done = doneIds === null ? splitIds(releasedIds).flatMap(withTour) : splitIds(doneIds);
-  const step = (id: string): Step => steps.find((each) => each.id === id) as Step;
+  const parseDone = (ids: string | null): string[] =>
+    ids === null ? splitIds(releasedIds).flatMap(withTour) : splitIds(ids);
+  const done = parseDone(doneIds);
+  const [eveningPlace] = useStoredText(EVENING_PLACE_KEY);
+  const step = (id: string): Step => {
+    const found = steps.find((each) => each.id === id) as Step;
+    return id === EVENING && eveningPlace !== null && !done.includes(id) ? { ...found, href: eveningPlace } : found;
+  };
   const chosen = routes.find(({ id }) => id === routeId) ?? null;
-  const begun = routes.filter((route) => done.length > 0 && done.every((id) => stepIdsOf(route).includes(id)));
+  const hasBegun = done.length > 0 || eveningPlace !== null;
+  const begun = routes.filter((route) => hasBegun && done.every((id) => stepIdsOf(route).includes(id)));
   const nextId = [chosen ?? [], begun]
     .flat()
     .flatMap(stepIdsOf)
@@ -45,10 +55,11 @@ export function useProgress(): Progress {
     routes,
     chosen,
     next: nextId === undefined ? null : step(nextId),
-    choose: (route) => storeRouteId(route?.id ?? null),
+    choose: (route) => storeRouteId(() => route?.id ?? null),
     step,
     stepsOf: (route) => stepIdsOf(route).map(step),
     isDone: (id) => done.includes(id),
-    setDone: (id, isDone) => storeDoneIds([...done.filter((other) => other !== id), ...(isDone ? [id] : [])].join(',')),
+    setDone: (id, isDone) =>
+      storeDoneIds((ids) => [...parseDone(ids).filter((other) => other !== id), ...(isDone ? [id] : [])].join(',')),
   };
 }

@@ -1,14 +1,14 @@
 /**
  * Shows the reader's route above a chapter or a lab, and their place in the evening above its pages. A chapter also gets
- * its number, its part and the switch for lab answers, and a lab gets the link to its editor.
+ * its number, its part and the switch for lab answers, and a lab gets that switch and the link to its editor.
  */
 import Link from '@docusaurus/Link';
-import HideAnswers, { HideAnswersFromNowOn } from '@site/src/components/HideAnswers';
-import { useForwardedRun } from '@site/src/components/simulation/use-forwarded-run';
+import HideAnswers from '@site/src/components/HideAnswers';
 import { useDerivedFrontMatter } from '@site/src/derived-front-matter';
 import EveningProgress from '@site/src/routes/EveningProgress';
 import RouteStatus from '@site/src/routes/RouteStatus';
-import { EVENING } from '@site/src/routes/steps';
+import { CAPSTONE, EVENING, labStep } from '@site/src/routes/steps';
+import { useCapstoneStep } from '@site/src/routes/use-capstone-step';
 import { useProgress } from '@site/src/routes/use-progress';
 import Content from '@theme-original/DocItem/Content';
 import type { ComponentProps, ReactNode } from 'react';
@@ -19,8 +19,8 @@ type Props = ComponentProps<typeof Content>;
 export default function DocItemContent(props: Props): ReactNode {
   const { chapter, part, editor, step, movedSections = {} } = useDerivedFrontMatter();
   const { chosen } = useProgress();
+  const reached = useCapstoneStep();
   useMovedSections(movedSections);
-  useForwardedRun();
   return (
     <>
       {step === EVENING ? <EveningProgress /> : step && chosen && <RouteStatus route={chosen} stepId={step} />}
@@ -34,12 +34,16 @@ export default function DocItemContent(props: Props): ReactNode {
       )}
       {editor && (
         <div className="chapter-header">
-          <HideAnswersFromNowOn key={editor} />
-          <p className="eyebrow">Nothing to install</p>
+          <HideAnswers />
           <Link className="button button--primary" to={editor}>
             Do this lab in your browser
           </Link>
         </div>
+      )}
+      {step === labStep(CAPSTONE) && reached && (
+        <p>
+          Continue with <Link to={reached.href}>{reached.title}</Link>.
+        </p>
       )}
       <Content {...props} />
     </>
