@@ -18,11 +18,11 @@ import { withSafetyCap } from './cap.js';
 import {
   type BlockingError,
   type CheckResult,
+  earnedPoints,
   type GradeResult,
   isCornerCase,
   isGapCorrect,
   type Layer,
-  pointsOf,
 } from './result.js';
 
 export interface GradeOptions {
@@ -183,7 +183,7 @@ class Grader {
     const { lab, checks, obstacle } = this;
     const result: GradeResult = {
       lab: lab.folder,
-      points: obstacle?.layer === 'types' ? 0 : pointsOf(checks),
+      points: obstacle?.layer === 'types' ? 0 : earnedPoints(checks),
       of: lab.manifest.points,
       state: this.state,
       layers: {

@@ -174,9 +174,11 @@ export function firstFailure({ checks }: Pick<GradeResult, 'checks'>): CheckResu
   return failed.find((check) => !isCornerCase(check)) ?? failed[0] ?? null;
 }
 
-/** The points of the checks that have passed. */
-export const pointsOf = (checks: readonly CheckResult[]): number =>
-  checks.reduce((sum, { state, points }) => sum + (state === 'passed' ? points : 0), 0);
+export const totalPoints = (checks: readonly CheckResult[]): number =>
+  checks.reduce((sum, { points }) => sum + points, 0);
+
+export const earnedPoints = (checks: readonly CheckResult[]): number =>
+  totalPoints(checks.filter(({ state }) => state === 'passed'));
 
 export const hasFailure = (result: GradeResult): boolean => result.obstacle !== null || firstFailure(result) !== null;
 

@@ -9,6 +9,7 @@ import type { Place } from '../grading/place.js';
 import { type Bests, describeRecords } from '../grading/records.js';
 import {
   type CheckResult,
+  earnedPoints,
   type Failure,
   firstFailure,
   type GradeResult,
@@ -18,6 +19,7 @@ import {
   publicSeedOf,
   suspectedGap,
   type Trace,
+  totalPoints,
 } from '../grading/result.js';
 import type { UnwrittenGap } from '../grading/unwritten.js';
 import { type BuildStep, topicName } from '../manifest.js';
@@ -161,9 +163,8 @@ function formatLayer(layer: Layer, result: GradeResult, theme: Theme): string[] 
   if (checks.length === 0 || checks.every((check) => check.state === 'not run')) {
     return [layer === 'types' ? heading : `${heading}${theme.dim('not run yet')}`];
   }
-  const sum = (results: readonly CheckResult[]): number => results.reduce((total, { points }) => total + points, 0);
-  const earned = sum(checks.filter((check) => check.state === 'passed'));
-  const score = layer === 'budget' && sum(checks) === 0 ? 'no points' : formatLayerScore(earned, sum(checks));
+  const total = totalPoints(checks);
+  const score = layer === 'budget' && total === 0 ? 'no points' : formatLayerScore(earnedPoints(checks), total);
   const isExpanded = state !== 'passed' || checks.some(({ measured }) => measured !== undefined) || isPartial;
   return [`${heading}${score}`, ...(isExpanded ? checks.flatMap((check) => formatCheck(check, theme)) : [])];
 }

@@ -1,5 +1,12 @@
 /** The cases that verify a lab: each is a learner's file with the result that the grader must give. */
-import { type CheckResult, failedCheckOf, firstFailure, type GradeResult, suspectedGap } from '../grading/result.js';
+import {
+  type CheckResult,
+  failedCheckOf,
+  firstFailure,
+  type GradeResult,
+  suspectedGap,
+  totalPoints,
+} from '../grading/result.js';
 import { NO_HARM_YET } from '../report/outline.js';
 
 export interface VerifyCase {
@@ -103,7 +110,7 @@ function checkNoFailure(result: GradeResult): string | null {
 function checkFullMarks(result: GradeResult): string | null {
   const problem = checkNoFailure(result);
   if (problem !== null) return problem;
-  const sum = result.checks.reduce((total, { points }) => total + points, 0);
+  const sum = totalPoints(result.checks);
   if (sum !== result.of) return `the checks total ${sum} points, but lab.ts says ${result.of}`;
   return result.points === result.of && result.state === 'passed' ? null : `${result.points} of ${result.of} points`;
 }

@@ -2,7 +2,7 @@
 import type { ReactNode } from 'react';
 import { capOf, describeViolations } from '../../../labs/runner/grading/cap';
 import { stepReached } from '../../../labs/runner/grading/place';
-import { firstFailure, isStep, pointsOf } from '../../../labs/runner/grading/result';
+import { earnedPoints, firstFailure, isStep } from '../../../labs/runner/grading/result';
 import type { LabManifest } from '../../../labs/runner/manifest';
 import styles from './lab.module.css';
 import { fingerprintOf } from './saved-file';
@@ -30,7 +30,7 @@ export function gradeOf(grading: Grading, { points: of, steps = [] }: LabManifes
   const [file, failed] = [fingerprintOf(grading.source), firstFailure(grading)];
   // A run of the capstone stops at a step that fails, so its points are not the grade.
   if (failed !== null && isStep(failed)) return { file, score: `step ${stepReached(grading)} of ${steps.length}` };
-  const points = pointsOf(grading.checks);
+  const points = earnedPoints(grading.checks);
   if (describeViolations(grading).length > 0)
     return { file, score: `${Math.min(points, capOf(of))} of ${of} points, unsafe` };
   const lacksBenchmark = failed === null && points > 0 && points < of;

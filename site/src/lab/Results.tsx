@@ -7,11 +7,12 @@ import { type Place, placeAfter } from '../../../labs/runner/grading/place';
 import { type Bests, describeRecords, withNewBests } from '../../../labs/runner/grading/records';
 import {
   type CheckResult,
+  earnedPoints,
   firstFailure,
   isStep,
   LAYERS,
-  pointsOf,
   publicSeedOf,
+  totalPoints,
 } from '../../../labs/runner/grading/result';
 import { topicName } from '../../../labs/runner/manifest';
 import { formatLayerScore, LAYER_LABELS } from '../../../labs/runner/report/outline';
@@ -56,7 +57,6 @@ const SUGGESTIONS: ReactNode = AFTER_FIRST_LAB.map(({ folder, name, task }, inde
   </p>
 ));
 
-const sumPoints = (checks: readonly CheckResult[]): number => checks.reduce((sum, { points }) => sum + points, 0);
 const hasPassed = ({ state }: CheckResult): boolean => state === 'passed';
 
 const doChecksPass = ({ state, checks, strayErrors }: Grading): boolean =>
@@ -95,7 +95,7 @@ export default function Results({
         />
       )}
       {isStale && <p className={styles.note}>The file has changed since this run.</p>}
-      {isPass && <NextSteps lab={lab} points={sumPoints(checks)} />}
+      {isPass && <NextSteps lab={lab} points={totalPoints(checks)} />}
       {state === 'finished' && types.state === 'passed' && !grading.isPartial && strayErrors.length === 0 && (
         <Records grading={grading} bests={bests} onSave={onSave} />
       )}
@@ -223,7 +223,7 @@ function Layer({ label, checks, onWatch }: LayerProps): ReactNode {
     <details className={styles.layer} open={checks.some(({ timeline }) => timeline)}>
       <summary>
         <Mark state={state} /> {label}{' '}
-        <span className={styles.note}>{formatLayerScore(pointsOf(checks), sumPoints(checks))}</span>
+        <span className={styles.note}>{formatLayerScore(earnedPoints(checks), totalPoints(checks))}</span>
       </summary>
       <ul>
         {checks.map((check) => (

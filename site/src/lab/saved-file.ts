@@ -71,8 +71,9 @@ export class SavedFile {
 
   edit(change: Partial<Pick<FileState, 'text' | 'namesVersion' | 'original'>>): void {
     const stored = readRecord<StoredFile>(fileKeyOf(this.lab.folder));
+    const { text } = this.stateOf(stored);
     // The event may still be queued, and a page in the back/forward cache gets none.
-    const unseen = 'source' in stored && this.stateOf(stored).text !== this.base ? this.stateOf(stored).text : null;
+    const unseen = 'source' in stored && text !== this.base ? text : null;
     const state = { ...this.state, ...change, rival: this.state.rival ?? unseen };
     this.hasOwnEdits = true;
     if (state.rival === null) this.save(state);

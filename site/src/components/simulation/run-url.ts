@@ -31,11 +31,14 @@ export function useLinkedRun(scenario: string): LinkedRun {
  * Makes the address bar follow the run, once the reader has changed something.
  * @returns the query of the run
  */
-export const useRunInUrl = (link: RunLink): string =>
-  useQueryInUrl(writeRunLink('', link), writeRunLink(useLocation().search, link));
+export function useRunInUrl(link: RunLink): string {
+  const fullQuery = writeRunLink(useLocation().search, link);
+  useQueryInUrl(writeRunLink('', link), fullQuery);
+  return fullQuery;
+}
 
 /** @param fullQuery also has the page's other parameters, whose changes are not the reader's */
-export function useQueryInUrl(query: string, fullQuery = query): string {
+export function useQueryInUrl(query: string, fullQuery = query): void {
   const setQuery = useSetQuery();
   const written = useRef({ query, atMs: Number.NEGATIVE_INFINITY });
   const write = useEffectEvent((): void => {
@@ -47,7 +50,6 @@ export function useQueryInUrl(query: string, fullQuery = query): string {
     const timer = setTimeout(write, Math.max(0, written.current.atMs + URL_INTERVAL_MS - performance.now()));
     return () => clearTimeout(timer);
   }, [query]);
-  return fullQuery;
 }
 
 /** After a click on a link, the address is already the next page's, while this page stays until that one has loaded. */

@@ -5,10 +5,10 @@
 import Link from '@docusaurus/Link';
 import HideAnswers from '@site/src/components/HideAnswers';
 import { useDerivedFrontMatter } from '@site/src/derived-front-matter';
+import CapstonePlace from '@site/src/routes/CapstonePlace';
 import EveningProgress from '@site/src/routes/EveningProgress';
 import RouteStatus from '@site/src/routes/RouteStatus';
 import { CAPSTONE, EVENING, labStep } from '@site/src/routes/steps';
-import { useCapstoneStep } from '@site/src/routes/use-capstone-step';
 import { useProgress } from '@site/src/routes/use-progress';
 import Content from '@theme-original/DocItem/Content';
 import type { ComponentProps, ReactNode } from 'react';
@@ -19,7 +19,6 @@ type Props = ComponentProps<typeof Content>;
 export default function DocItemContent(props: Props): ReactNode {
   const { chapter, part, editor, step, movedSections = {} } = useDerivedFrontMatter();
   const { chosen } = useProgress();
-  const reached = useCapstoneStep();
   useMovedSections(movedSections);
   return (
     <>
@@ -40,11 +39,7 @@ export default function DocItemContent(props: Props): ReactNode {
           </Link>
         </div>
       )}
-      {step === labStep(CAPSTONE) && reached && (
-        <p>
-          Continue with <Link to={reached.href}>{reached.title}</Link>.
-        </p>
-      )}
+      {step === labStep(CAPSTONE) && <CapstonePlace />}
       <Content {...props} />
     </>
   );
