@@ -74,6 +74,7 @@ const config: Config = {
   clientModules: [
     './src/highlight-anchor.ts',
     './src/empty-root.ts',
+    './src/keep-focus.ts',
     './src/components/apache/dialog-history.ts',
     ...(isLocalBuild ? ['./src/reload-if-stale.ts'] : []),
   ],

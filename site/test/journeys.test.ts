@@ -94,6 +94,25 @@ describeSite('a reader', (site) => {
     });
   });
 
+  test('keeps the focus beside a button that goes away or is disabled', async () => {
+    await site.visit('/playground/?run=five-peers&seed=7&step=30', {}, async (page) => {
+      await page.getByText('Inject a fault').click();
+      const healAll = page.getByRole('button', { name: 'Heal all' });
+      await page.getByRole('button', { name: 'Partition' }).first().press('Enter');
+      await page.getByRole('button', { name: 'Heal', exact: true }).waitFor();
+      await healAll.press('Enter');
+      await healAll.and(page.locator(':disabled')).waitFor();
+      expect(await page.locator(':focus:not(:disabled)').allTextContents()).toEqual([
+        expect.stringContaining('Heal all'),
+      ]);
+
+      const undo = page.getByRole('button', { name: 'Undo everything' });
+      await undo.press('Enter');
+      await undo.waitFor({ state: 'detached' });
+      expect(await page.locator(':focus').allTextContents()).toEqual([expect.stringMatching(/^Copy a link/)]);
+    });
+  });
+
   // The last test, because the fake clock stays installed.
   test('who steps through a story reaches the next page on a slow network, and Back shows the step', async () => {
     await site.visit('/one-evening/', {}, async (page) => {

@@ -93,7 +93,7 @@ describeSite("the evening's shells", (site) => {
         await guide.getByText(new RegExp(`Step ${step} of 5.* In w., type`)).waitFor();
         await page.keyboard.press('Enter');
       }
-      await guide.locator(':focus', { hasText: 'Closing a session deletes' }).waitFor();
+      await page.locator('[data-guide]:focus', { hasText: 'Closing a session deletes' }).waitFor();
 
       await inputOf(page, 'w2').fill('ls /pay');
       await page.keyboard.press('Tab');

@@ -1,8 +1,8 @@
 /** Offers the next step of an exercise or of a transcript from the book. The reader can click it or type it. */
 import Link from '@docusaurus/Link';
-import { type Exercise, type ExerciseStep, exercises, stepsTaken } from '@simulator/playground/exercises.js';
+import { type Exercise, exercises, stepsTaken } from '@simulator/playground/exercises.js';
 import type { Action, PlaygroundLink } from '@simulator/playground/playground-link.js';
-import { type ReactNode, useRef } from 'react';
+import type { ReactNode } from 'react';
 import buttons from '../components/simulation/styles.module.css';
 import styles from './playground.module.css';
 import type { RunView } from './worker';
@@ -29,15 +29,9 @@ export default function Guide({ exercise, isPaused, view, onAct, onStartOver }: 
   // The next step could otherwise change the result of a command that is still waiting. With a stopped clock, it would wait forever.
   const isWaiting =
     !isPaused && view.shells.some(({ name, isBusy }) => isBusy && name === steps[taken - 1]?.action.machine);
-  const text = useRef<HTMLParagraphElement>(null);
-  const take = ({ action }: ExerciseStep): void => {
-    // The button goes away after the last step.
-    if (taken === steps.length - 1) text.current?.focus();
-    onAct(action);
-  };
   return (
     <div className={styles.guide} data-guide={difference === null ? '' : 'differs'}>
-      <p ref={text} tabIndex={-1} aria-live="polite">
+      <p aria-live="polite">
         {next === undefined && <span>{view.isOver ? LIMIT : conclusion}</span>}
         {next && (
           <span key={`${taken} ${difference}`}>
@@ -63,7 +57,7 @@ export default function Guide({ exercise, isPaused, view, onAct, onStartOver }: 
           type="button"
           className={buttons.play}
           aria-disabled={isWaiting}
-          onClick={difference === null ? () => isWaiting || take(next) : onStartOver}
+          onClick={difference === null ? () => isWaiting || onAct(next.action) : onStartOver}
         >
           {difference !== null ? 'Start over' : isWaiting ? 'Waiting' : 'Do it'}
         </button>
