@@ -4,7 +4,6 @@ import { runLoad } from './load/load-generator.node.js';
 import { formatLoad, type Load, type LoadResult } from './load/load-plan.js';
 import { LoadTally } from './load/load-tally.node.js';
 import {
-  DEFAULT_SETTINGS,
   type FailoverResult,
   type MeasurementSeries,
   MIN_FAILOVER_MEMBERS,
@@ -48,7 +47,7 @@ export async function measureLoadRound(
   settings: Settings,
   progress: Progress,
 ): Promise<LoadResult[][]> {
-  const { firstWarmUpSeconds = DEFAULT_SETTINGS.firstWarmUpSeconds, warmUpSeconds, measuredSeconds } = settings;
+  const { firstWarmUpSeconds, warmUpSeconds, measuredSeconds } = settings;
   const tls = settings.isTls ? createTlsSetup() : undefined;
   const servers = await inBalancedOrder(round, kinds, async (kind) => {
     progress(`starting and warming up ${nameOf(kind)}`);
@@ -105,7 +104,7 @@ export async function interleaveFailovers(
   const rounds = await repeatRounds(startUpRounds, kinds, (kind, round) => {
     if (isCanned(kind)) throw new Error(`the ${kind} server cannot run as an ensemble`);
     progress(`failover: round ${round} of ${startUpRounds}, ${nameOf(kind)}`);
-    return measureFailover(kind, Math.max(members, MIN_FAILOVER_MEMBERS), failover?.fault ?? 'crash');
+    return measureFailover(kind, Math.max(members, MIN_FAILOVER_MEMBERS), failover.fault);
   });
   return { name: 'failover', rounds };
 }

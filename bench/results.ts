@@ -27,8 +27,7 @@ export interface BenchResults {
    * The ceiling server is last, and the rounds of a benchmark that it does not apply to end before it.
    */
   readonly servers: readonly string[];
-  /** Absent in older results. */
-  readonly variants?: readonly Variant[];
+  readonly variants: readonly Variant[];
   readonly loads: readonly MeasurementSeries<LoadResult>[];
   readonly startUp: MeasurementSeries<StartUpResult> | null;
   readonly failover: MeasurementSeries<FailoverResult> | null;
@@ -37,16 +36,12 @@ export interface BenchResults {
   readonly micro: readonly MicroResult[];
   /** Empty if clients were not measured. */
   readonly clients: readonly MeasurementSeries<ClientResult>[];
-  /** Absent in older results. */
-  readonly lock?: MeasurementSeries<LockResult> | null;
-  /** Absent in older results. */
-  readonly storage?: MeasurementSeries<StorageResult> | null;
-  /** Absent in older results. */
-  readonly successors?: SuccessorsResult | null;
-  /** Absent in older results. */
-  readonly restart?: MeasurementSeries<RestartResult> | null;
-  /** One series per number of sessions. Absent in older results. */
-  readonly fanOut?: readonly MeasurementSeries<FanOutResult>[];
+  readonly lock: MeasurementSeries<LockResult> | null;
+  readonly storage: MeasurementSeries<StorageResult> | null;
+  readonly successors: SuccessorsResult | null;
+  readonly restart: MeasurementSeries<RestartResult> | null;
+  /** One series per number of sessions. */
+  readonly fanOut: readonly MeasurementSeries<FanOutResult>[];
 }
 
 /** A run of `npm run bench page`. */
@@ -65,21 +60,20 @@ export interface PageStep {
 export interface Settings {
   /** The number of voters. With several topologies, that of the first. */
   readonly members: number;
-  /** The topologies that the loads ran on, in order. Absent in older results. */
-  readonly layouts?: readonly Topology[];
-  /** Whether clients connected over TLS. Absent in older results. */
-  readonly isTls?: boolean;
-  /** Whether each load ran once per role, with all its sessions on one member. Absent in older results. */
-  readonly isPerRole?: boolean;
+  /** The topologies that the loads ran on, in order. */
+  readonly layouts: readonly Topology[];
+  /** Whether clients connected over TLS. */
+  readonly isTls: boolean;
+  /** Whether each load ran once per role, with all its sessions on one member. */
+  readonly isPerRole: boolean;
   /** Requests per second over all sessions, if the loads were open loops. */
   readonly rate?: number | undefined;
-  /** Absent in older results, whose fault was a crash. */
-  readonly failover?: FailoverSettings;
+  readonly failover: FailoverSettings;
   readonly rounds: number;
   /** The rounds of the benchmarks that time a single event: startup, failover and fan-out. */
   readonly startUpRounds: number;
-  /** The warm-up of a newly started server at each load. Absent in older results. */
-  readonly firstWarmUpSeconds?: number;
+  /** The warm-up of a newly started server at each load. */
+  readonly firstWarmUpSeconds: number;
   readonly warmUpSeconds: number;
   readonly measuredSeconds: number;
 }
@@ -123,8 +117,8 @@ export interface StartUpResult {
 export interface FailoverResult {
   /** Time from the leader's fault to the next acknowledged write. */
   readonly failoverMs: number;
-  /** Whether the benchmark stopped waiting, which makes `failoverMs` a lower bound. Absent in older results. */
-  readonly isTimedOut?: boolean;
+  /** Whether the benchmark stopped waiting, which makes `failoverMs` a lower bound. */
+  readonly isTimedOut: boolean;
 }
 
 export interface FanOutResult {

@@ -73,7 +73,7 @@ export {
   type StepError,
 } from '#10-client-cnxn/client-errors.js';
 export type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-export type { Op, OpResult, OpResults, Step, StepResult, StepResults } from '#10-client-cnxn/requests/multi-steps.js';
+export type { Op, OpResult, OpResults } from '#10-client-cnxn/requests/multi-steps.js';
 export type {
   AddWatchOptions,
   CreateNodeOptions,
@@ -128,16 +128,3 @@ export {
   KeeperState as State,
   Perms as Permission,
 } from '#10-client-cnxn/api/constants.js';
-
-// Deprecated aliases.
-
-export type {
-  /** @deprecated Use `SessionCredentials`. */
-  SessionCredentials as SessionHandover,
-} from '#10-client-cnxn/session/client-cnxn-options.js';
-export {
-  /** @deprecated Use `formatSnowflake`. */
-  formatSnowflake as snowflakeText,
-  /** @deprecated Use `parseSnowflake`. */
-  parseSnowflake as snowflakeParts,
-} from '#22-distributed-id/snowflake.js';

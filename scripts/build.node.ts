@@ -50,7 +50,14 @@ async function bundleCommand(): Promise<void> {
     input: source('zoowalk'),
     // tsx is needed only in a checkout, where it runs the sources when the bundle is stale.
     external: ['tsx/esm/api'],
-    transform: { define: { EXECUTABLE_VERSION: JSON.stringify(version), 'import.meta.url': 'executableUrl' } },
+    transform: {
+      define: {
+        EXECUTABLE_VERSION: JSON.stringify(version),
+        'import.meta.url': 'executableUrl',
+        // fast-wrap-ansi would spend 10 ms of every start on creating one. It wraps the help just as well without.
+        'Intl.Segmenter': 'undefined',
+      },
+    },
   };
   await bundle(input, { file, banner: '#!/usr/bin/env node', intro: EXECUTABLE_URL, strict: true });
   chmodSync(file, 0o755);

@@ -1,7 +1,7 @@
 /** The first step of .ci/run, in a directory without the project. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { isWindows } from '#tests/harness/platform.node.js';
 import { projectPath } from '#tests/harness/project-files.node.js';
@@ -13,7 +13,7 @@ test.skipIf(isWindows)("CI fails if a learner's file is committed, and if git ca
   copyFileSync(projectPath('.ci/run'), join(cwd, '.ci/run'));
   // The run ends at its second step.
   for (const name of ['micromamba', 'npm']) writeFileSync(join(cwd, 'bin', name), 'exit 1', { mode: 0o755 });
-  const env = { PATH: `${cwd}/bin:${process.env.PATH}`, GIT_CEILING_DIRECTORIES: dirname(cwd) };
+  const env = { ...process.env, PATH: `${cwd}/bin:${process.env.PATH}` };
   const result = () =>
     /(\w+) +No learner's/.exec(spawnSync('bash', ['.ci/run'], { cwd, env, encoding: 'utf8' }).stdout)?.[1];
   const add = (name: string) => {

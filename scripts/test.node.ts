@@ -14,7 +14,6 @@ import { type PlanOptions, selectPlan, stagesOf, type TestPlan } from './test-pl
 /** Limits each failure in the summary, so that one cannot push the others off the screen. */
 const MAX_FAILURE_LINES = 40;
 const partNames = testParts.map((part) => part.name);
-const PART_ALIASES: ReadonlyMap<string, string> = new Map([['floors', 'layers']]);
 
 interface Options extends PlanOptions {
   readonly seed?: number;
@@ -47,7 +46,7 @@ await program.parseAsync();
 
 /** @throws {InvalidArgumentError} if a part does not exist */
 function parseParts(names: string): string[] {
-  const parts = names.split(',').map((name) => PART_ALIASES.get(name) ?? name);
+  const parts = names.split(',');
   const unknown = parts.find((part) => !partNames.includes(part));
   if (unknown !== undefined) {
     throw new InvalidArgumentError(`Unknown part "${unknown}". The parts are ${partNames.join(', ')}.`);

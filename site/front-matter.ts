@@ -16,7 +16,6 @@ import {
   sitePageUrl,
   zabSteps,
 } from './book';
-import movedSections from './moved-sections.json';
 import { teachingOrder } from './reading-routes';
 import { previewOf } from './src/preview-image';
 import { CAPSTONE, EVENING, EVENING_URL, labStep, tourStep } from './src/routes/steps';
@@ -65,21 +64,14 @@ export function frontMatterOf(filePath: string, content: string, declared: Front
 
 function eveningFrontMatter(path: string): FrontMatter {
   const common = { step: EVENING, hide_table_of_contents: true };
-  if (path === evening[0]) return { ...common, slug: EVENING_URL, movedSections: movedSections['one-evening'] };
+  if (path === evening[0]) return { ...common, slug: EVENING_URL };
   const slug = `${EVENING_URL}/${basename(path, '.mdx').slice('NN-'.length)}`;
   return { ...common, slug, endsEvening: path === evening.at(-1) };
 }
 
-function pageFrontMatter({ number, folder, label, lesson, tour, deeper }: Chapter, path: string): FrontMatter {
-  if (path === lesson.file) {
-    return {
-      slug: lesson.url,
-      title: label,
-      sidebar_label: `${number} ${label}`,
-      step: number,
-      movedSections: movedFrom(folder),
-    };
-  }
+function pageFrontMatter({ number, label, lesson, tour, deeper }: Chapter, path: string): FrontMatter {
+  if (path === lesson.file)
+    return { slug: lesson.url, title: label, sidebar_label: `${number} ${label}`, step: number };
   const named = (page: ChapterPage): FrontMatter => ({ slug: page.url, title: `${label}: ${page.label}` });
   if (path === tour?.file) {
     const description = `A tour of Apache's source for chapter ${number}`;
@@ -87,10 +79,8 @@ function pageFrontMatter({ number, folder, label, lesson, tour, deeper }: Chapte
   }
   const description = `Incidents, engineering detail and files for chapter ${number}`;
   const step = tour ? tourStep(number) : number;
-  return { ...named(deeper), description, step, isAfterStep: true, movedSections: movedFrom(`${folder}/deeper`) };
+  return { ...named(deeper), description, step, isAfterStep: true };
 }
-
-const movedFrom = (page: string): unknown => (movedSections as FrontMatter)[page] ?? {};
 
 /** Previous and Next lead from lesson to lesson. A chapter's other pages and its lab lie between its lesson and the next. */
 function paginationOf(folder: string, path: string): FrontMatter {

@@ -19,7 +19,7 @@ import { scenarioNames } from './catalog.node.js';
 const COMMAND = ['--import', 'tsx', fileURLToPath(new URL('./main.node.ts', import.meta.url))];
 const trace = (args: string[], env = {}) =>
   runProgram(process.execPath, [...COMMAND, ...args], {
-    env: { NO_COLOR: '1', COLUMNS: '80', LC_ALL: 'C.UTF-8', ...env },
+    env: { NO_COLOR: '1', COLUMNS: '80', ...env },
     timeoutMs: 280_000,
   });
 

@@ -56,7 +56,7 @@ const fanOut: Benchmark = {
   async run({ watchers, servers, settings, progress }, results) {
     assertCanOpen(Math.max(...watchers));
     for (const sessions of watchers) {
-      results.fanOut = [...(results.fanOut ?? []), await measureFanOut(sessions, servers, settings, progress)];
+      results.fanOut = [...results.fanOut, await measureFanOut(sessions, servers, settings, progress)];
     }
   },
 };
@@ -80,7 +80,7 @@ const others: Readonly<Record<string, Benchmark>> = {
   failover: {
     summary: "time from the leader's fault to the next acknowledged write",
     estimateSeconds: ({ servers, settings }) =>
-      servers.length * settings.startUpRounds * (settings.failover?.fault === 'one-way' ? 30 : 6),
+      servers.length * settings.startUpRounds * (settings.failover.fault === 'one-way' ? 30 : 6),
     async run({ servers, settings, progress }, results) {
       results.failover = await interleaveFailovers(servers, settings, progress);
     },
@@ -154,7 +154,7 @@ export const loadBenchmark: Omit<Benchmark, 'summary'> = {
     const cases = topologies.flatMap((topology) => casesOn(topology, plan));
     const jvmWarmUps = servers.includes('apache') ? (topologies.length * JVM_WARM_UP_FACTOR) / 2 : 0;
     const warmUps = servers.length * warmUpCases(cases).length + jvmWarmUps;
-    const warmUpSeconds = settings.rounds * warmUps * (settings.firstWarmUpSeconds ?? 0);
+    const warmUpSeconds = settings.rounds * warmUps * settings.firstWarmUpSeconds;
     return warmUpSeconds + servers.length * cases.length * secondsPerLoad(settings);
   },
   async run(plan, results) {

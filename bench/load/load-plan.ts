@@ -24,8 +24,7 @@ export interface LoadResult {
   readonly operations: number;
   readonly opsPerSecond: number;
   readonly p50Us: number;
-  /** Absent in older results. */
-  readonly p90Us?: number;
+  readonly p90Us: number;
   readonly p99Us: number;
   readonly p999Us: number;
   readonly maxUs: number;
@@ -35,8 +34,8 @@ export interface LoadResult {
   readonly generatorCores: number;
   /** Null if /proc is unavailable. */
   readonly serverCores: number | null;
-  /** The part of `serverCores` that a JVM spent on compiling. Absent in older results. */
-  readonly compilerCores?: number | null;
+  /** The part of `serverCores` that a JVM spent on compiling. */
+  readonly compilerCores: number | null;
   readonly serverRssBytes: number | null;
 }
 

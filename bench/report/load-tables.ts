@@ -12,7 +12,7 @@ const BUSY_GENERATOR_CORES = 0.85;
 /** The latency columns of an open loop, each with its value in µs. */
 export const PERCENTILES: readonly (readonly [string, (result: LoadResult) => number])[] = [
   ['p50', ({ p50Us }) => p50Us],
-  ['p90', ({ p90Us }) => p90Us ?? Number.NaN],
+  ['p90', ({ p90Us }) => p90Us],
   ['p99', ({ p99Us }) => p99Us],
   ['p99.9', ({ p999Us }) => p999Us],
   ['max', ({ maxUs }) => maxUs],
@@ -107,7 +107,7 @@ function openLoopLines({ servers, loads }: BenchResults, rate: number): string[]
   ];
 }
 
-function ensembleLines({ members, layouts = [{ voters: members, observers: 0 }], isPerRole }: Settings): string[] {
+function ensembleLines({ layouts, isPerRole }: Settings): string[] {
   const [only, ...others] = layouts;
   if (only && others.length === 0 && isStandalone(only)) return [];
   return [

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { formatLoad, type LoadResult, parseLoad } from '../load/load-plan.js';
 import type { BenchResults } from '../results.js';
+import { sampleRun } from '../saved/sample-runs.js';
 import { formatReport } from './report.js';
 import { formatCount } from './table.js';
 
@@ -49,7 +50,7 @@ describe('formatReport', () => {
 
   test('widens the first column for the names of per-role loads', () => {
     const loads = results.loads.map((load) => ({ ...load, name: 'set 1:1 follower' }));
-    const settings = { ...results.settings, members: 3, isPerRole: true };
+    const settings = sampleRun({}, { ...SETTINGS, members: 3, isPerRole: true }).settings;
     expect(bodyOf(formatReport({ ...results, settings, loads, startUp: null }))).toMatchInlineSnapshot(`
       "Each ensemble has 3 servers.
       All sessions connect to one member with the named role.
@@ -207,7 +208,15 @@ describe('formatReport', () => {
 
   test('states the timeouts of a one-way partition, and which times are lower bounds', () => {
     const settings = { ...results.settings, failover: { fault: 'one-way', tickTimeMs: 2000, syncLimit: 5 } } as const;
-    const failover = { name: 'failover', rounds: [[{ failoverMs: 12_000 }, { failoverMs: 60_000, isTimedOut: true }]] };
+    const failover = {
+      name: 'failover',
+      rounds: [
+        [
+          { failoverMs: 12_000, isTimedOut: false },
+          { failoverMs: 60_000, isTimedOut: true },
+        ],
+      ],
+    };
     expect(bodyOf(formatReport({ ...results, settings, loads: [], startUp: null, failover }))).toMatchInlineSnapshot(`
       "Time without writes when the leader can send but not receive.
       tickTime is 2000 ms and syncLimit is 5 ticks.
@@ -278,6 +287,7 @@ const ours: LoadResult = {
   errors: {},
   generatorCores: 0.9,
   serverCores: 1,
+  compilerCores: null,
   serverRssBytes: 50e6,
 };
 const apache: LoadResult = {
@@ -291,21 +301,11 @@ const apache: LoadResult = {
   serverCores: 1.5,
 };
 
+const SETTINGS = { rounds: 3, startUpRounds: 3, warmUpSeconds: 1, measuredSeconds: 3 };
+
 const results: BenchResults = {
+  ...sampleRun({}, SETTINGS),
   startedAt: '2026-01-02T03:04:05.000Z',
-  commit: null,
-  machine: {
-    cpu: 'Some CPU',
-    cores: 2,
-    memoryBytes: 8 * 2 ** 30,
-    kernel: 'Linux 6.1',
-    fsyncsPerSecond: 9500,
-    node: 'v20.20.2',
-    java: '17.0.15',
-    apacheVersion: '3.8.0',
-  },
-  settings: { members: 1, rounds: 3, startUpRounds: 3, warmUpSeconds: 1, measuredSeconds: 3 },
-  servers: ['ours', 'apache'],
   loads: [
     {
       name: 'get 10:16',

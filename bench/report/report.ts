@@ -41,10 +41,10 @@ const RATIO_NOTE = [
 ];
 
 export function formatReport(results: BenchResults): string {
-  const { loads, startUp, restart, failover, memory, micro, clients, lock, storage, successors, fanOut = [] } = results;
+  const { loads, startUp, restart, failover, memory, micro, clients, lock, storage, successors, fanOut } = results;
   const servers = results.servers.filter((server) => server !== 'ceiling');
   const sections = [
-    [...machineLines(results.machine), ...(results.variants ?? []).map(variantLine)],
+    [...machineLines(results.machine), ...results.variants.map(variantLine)],
     loads.length > 0 && loadLines(results),
     ...fanOut.map((series) => fanOutLines(results.servers, series)),
     startUp && startUpLines(servers, startUp),
@@ -129,7 +129,7 @@ function failoverLines(
 ): string[] {
   const timedOut = servers.filter((_, i) => column(rounds, i).some(({ isTimedOut }) => isTimedOut));
   return [
-    failover?.fault === 'one-way'
+    failover.fault === 'one-way'
       ? 'Time without writes when the leader can send but not receive.'
       : 'Time from killing the leader to the next acknowledged write.',
     ...(failover ? [`tickTime is ${failover.tickTimeMs} ms and syncLimit is ${failover.syncLimit} ticks.`] : []),

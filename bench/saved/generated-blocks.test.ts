@@ -36,7 +36,15 @@ test('a fixed rate shows the percentiles, and names a server that did not sustai
 });
 
 test('a failover that timed out is a lower bound', () => {
-  const failover = { name: '', rounds: [[{ failoverMs: 50 }, { failoverMs: 60_000, isTimedOut: true }]] };
+  const failover = {
+    name: '',
+    rounds: [
+      [
+        { failoverMs: 50, isTimedOut: false },
+        { failoverMs: 60_000, isTimedOut: true },
+      ],
+    ],
+  };
   expect(block('failover', sampleRun({ failover })).at(-1)).toContain('Apache did not recover');
 });
 

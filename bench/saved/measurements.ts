@@ -89,19 +89,19 @@ function loadMeasurement(results: BenchResults, servers: Lineup, series: Measure
 function parseSetup({ settings }: BenchResults, series: MeasurementSeries<LoadResult>): LoadSetup {
   const [, workload, size, load, role] = /^(\S+)(?: ([\d+]+))? (\d+:\d+)(?: (\w+))?$/.exec(series.name) ?? [];
   if (workload === undefined || load === undefined) throw new Error(`cannot parse the result name "${series.name}"`);
-  const [topology] = size === undefined ? (settings.layouts ?? []) : parseTopologies(size);
+  const [topology] = size === undefined ? settings.layouts : parseTopologies(size);
   return {
     workload,
     load: parseLoad(load),
     topology: topology ?? { voters: settings.members, observers: 0 },
     role: (role as Role | undefined) ?? null,
-    isTls: settings.isTls ?? false,
+    isTls: settings.isTls,
     rate: settings.rate ?? null,
     isGeneratorBusy: hasBusyGenerator(series),
   };
 }
 
-function fanOutMeasurements({ fanOut = [] }: BenchResults, servers: Lineup): Draft[] {
+function fanOutMeasurements({ fanOut }: BenchResults, servers: Lineup): Draft[] {
   return fanOut.map(({ rounds }) => {
     const sessions = rounds[0]?.[0]?.sessions ?? 0;
     return {
@@ -117,7 +117,7 @@ function fanOutMeasurements({ fanOut = [] }: BenchResults, servers: Lineup): Dra
 
 function failoverMeasurements({ failover, settings }: BenchResults, servers: Lineup): Draft[] {
   if (!failover) return [];
-  const isOneWay = settings.failover?.fault === 'one-way';
+  const isOneWay = settings.failover.fault === 'one-way';
   const members = Math.max(settings.members, MIN_FAILOVER_MEMBERS);
   return [
     {
@@ -125,7 +125,7 @@ function failoverMeasurements({ failover, settings }: BenchResults, servers: Lin
       kind: 'failover',
       name: `The leader of ${members} servers ${isOneWay ? 'can send but not receive' : 'is killed'}`,
       metrics: [serverMetric('Time to the next write', 'ms', servers, failover.rounds, ({ failoverMs }) => failoverMs)],
-      notes: serversWhere(servers, failover, ({ isTimedOut }) => isTimedOut === true).map(
+      notes: serversWhere(servers, failover, ({ isTimedOut }) => isTimedOut).map(
         (server) => `${server} did not recover in every round, so its time is a lower bound.`,
       ),
     },

@@ -10,6 +10,7 @@ import {
 
 /** A run of Zoowalk and Apache's server, standalone. */
 export function sampleRun(results: Partial<BenchResults>, settings: Partial<Settings> = {}): BenchResults {
+  const { members = 1 } = settings;
   return {
     startedAt: '2026-01-01T23:30:00.000Z',
     commit: null,
@@ -23,14 +24,28 @@ export function sampleRun(results: Partial<BenchResults>, settings: Partial<Sett
       java: '17.0.15',
       apacheVersion: '3.8.0',
     },
-    settings: { members: 1, ...DEFAULT_SETTINGS, ...settings },
+    settings: {
+      members,
+      layouts: [{ voters: members, observers: 0 }],
+      isTls: false,
+      isPerRole: false,
+      failover: { fault: 'crash', tickTimeMs: 2000, syncLimit: 5 },
+      ...DEFAULT_SETTINGS,
+      ...settings,
+    },
     servers: ['ours', 'apache'],
+    variants: [],
     loads: [],
     startUp: null,
     failover: null,
     memory: [],
     micro: [],
     clients: [],
+    lock: null,
+    storage: null,
+    successors: null,
+    restart: null,
+    fanOut: [],
     ...results,
   };
 }
@@ -67,6 +82,7 @@ function loadResult(opsPerSecond: number): LoadResult {
     errors: {},
     generatorCores: 0.3,
     serverCores: 1,
+    compilerCores: null,
     serverRssBytes: null,
   };
 }

@@ -18,12 +18,8 @@ function createRepository(buildScript: string): string {
   writeFileSync(join(root, 'package.json'), JSON.stringify({ name: 'sample', scripts: { build: 'node build.cjs' } }));
   writeFileSync(join(root, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages: { '': {} } }));
   writeFileSync(join(root, 'build.cjs'), buildScript);
-  const config = ['user.name=Test', 'user.email=test@example.com', 'commit.gpgSign=false'].flatMap((pair) => [
-    '-c',
-    pair,
-  ]);
   for (const args of [['init'], ['add', '.'], ['commit', '-m', 'Sample']]) {
-    execFileSync('git', [...config, ...args], { cwd: root, stdio: 'ignore' });
+    execFileSync('git', args, { cwd: root, stdio: 'ignore' });
   }
   return root;
 }

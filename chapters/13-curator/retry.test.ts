@@ -64,9 +64,9 @@ describe('when the reply is lost', () => {
     expect(run.requestTypes).toEqual([deleteOp]);
   });
 
-  test.each(['isIdempotent', 'isRepeatable'])('a write with %s is retried', async (option) => {
+  test('a write with isIdempotent is retried', async () => {
     const run = new RetryFixture('lost', OK);
-    expect(await run.settle(write, { [option]: true })).toBe('deleted');
+    expect(await run.settle(write, { isIdempotent: true })).toBe('deleted');
     expect(run.requestTypes).toEqual([deleteOp, deleteOp]);
   });
 
@@ -104,9 +104,9 @@ test('a server error is retried only if it is transient', async () => {
 });
 
 describe('retrying stops', () => {
-  test.each(['maxRetries', 'times'])('after %s retries', async (option) => {
+  test('after maxRetries retries', async () => {
     const run = new RetryFixture(ThrottledOp);
-    await expect(run.settle(write, { [option]: 3 })).rejects.toMatchObject({ code: ThrottledOp });
+    await expect(run.settle(write, { maxRetries: 3 })).rejects.toMatchObject({ code: ThrottledOp });
     expect(run.requestTypes).toHaveLength(4);
   });
 
@@ -151,12 +151,9 @@ describe('retrying stops', () => {
   });
 });
 
-test.each([
-  { maxRetries: 200, baseDelayMs: 100, maxDelayMs: 1000 },
-  { times: 200, pauseMs: 100, maxPauseMs: 1000 },
-])('backoff delays are jittered and grow up to the maximum with %o', async (options) => {
+test('backoff delays are jittered and grow up to the maximum', async () => {
   const run = new RetryFixture(ThrottledOp);
-  await run.settle(write, options).catch(() => {});
+  await run.settle(write, { maxRetries: 200, baseDelayMs: 100, maxDelayMs: 1000 }).catch(() => {});
   const delays = run.requestTimesMs.slice(1).map((atMs, index) => atMs - (run.requestTimesMs[index] as number));
   expect(delays[0]).toBeLessThan(110);
   expect(delays[1]).toBeLessThan(210);

@@ -46,14 +46,6 @@ export interface RetryOptions<T> {
   readonly signal?: AbortSignal | undefined;
   /** Ends the call with `RequestTimeout` after this time, even during an attempt. Default: no timeout. */
   readonly timeoutMs?: number | undefined;
-  /** @deprecated Use `maxRetries`. */
-  readonly times?: number;
-  /** @deprecated Use `baseDelayMs`. */
-  readonly pauseMs?: number;
-  /** @deprecated Use `maxDelayMs`. */
-  readonly maxPauseMs?: number;
-  /** @deprecated Use `isIdempotent`. */
-  readonly isRepeatable?: boolean;
 }
 
 /** One attempt of an operation. It should pass the signal on to its requests. */
@@ -67,13 +59,7 @@ const RETRY_OPTIONS: OptionSchema<RetryOptions<unknown>> = {
   isIdempotent: aBoolean,
   find: aFunction,
   ...CALL_OPTIONS,
-  times: integerInRange(0, Number.MAX_SAFE_INTEGER),
-  pauseMs: milliseconds(0),
-  maxPauseMs: milliseconds(0),
-  isRepeatable: aBoolean,
 };
-
-export { isTransientError };
 
 /** The client methods that are always safe to retry. */
 const IDEMPOTENT_OPERATIONS: ReadonlySet<string> = new Set([
@@ -108,8 +94,8 @@ export async function retry<T>(client: ZooKeeper, run: Attempt<T>, options: Retr
 
 /** Like `retry`, but ignores `timeoutMs`, and lets an attempt that does not use the signal finish. */
 export async function retryLoop<T>(client: ZooKeeper, run: Attempt<T>, options: RetryOptions<T>): Promise<T> {
-  const { maxRetries = options.times ?? Number.POSITIVE_INFINITY, withinMs = Number.POSITIVE_INFINITY } = options;
-  const { isIdempotent = options.isRepeatable ?? false, find, signal } = options;
+  const { maxRetries = Number.POSITIVE_INFINITY, withinMs = Number.POSITIVE_INFINITY } = options;
+  const { isIdempotent = false, find, signal } = options;
   const { world } = client;
   const deadlineMs = world.clock.monotonicMs() + withinMs;
   /** The error of a write that may have taken effect. */
@@ -144,7 +130,7 @@ export async function retryLoop<T>(client: ZooKeeper, run: Attempt<T>, options: 
 
 /** Full jitter keeps the clients of a failed server from all retrying at the same moment. */
 function backoffDelayMs(retryCount: number, options: RetryOptions<unknown>, { random }: World): number {
-  const { baseDelayMs = options.pauseMs ?? 100, maxDelayMs = options.maxPauseMs ?? 10_000 } = options;
+  const { baseDelayMs = 100, maxDelayMs = 10_000 } = options;
   return random.integer(Math.min(maxDelayMs, baseDelayMs * 2 ** Math.min(retryCount, 31)) + 1);
 }
 

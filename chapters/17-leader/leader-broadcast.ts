@@ -115,12 +115,14 @@ export class LeaderBroadcast implements Broadcast {
         server.processAck(id, packet.zxid);
         return;
       case PacketType.ping:
-        server.touchSessions(decodeSessions(packet.sessions));
+        server.sessions.touchSessions(decodeSessions(packet.sessions));
         server.proposals.onPingReply(id, packet.zxid);
         this.pingRounds.onPingReply(id);
         return;
       case PacketType.revalidate:
-        server.revalidateSession(id, packet, (result) => channel.send(encodePacket({ type: packet.type, result })));
+        server.sessions.revalidateSession(id, packet, (result) =>
+          channel.send(encodePacket({ type: packet.type, result })),
+        );
         return;
       default:
         throw unexpectedPacket(packet satisfies LearnerInfoPacket | AckEpochPacket);
@@ -140,7 +142,7 @@ export class LeaderBroadcast implements Broadcast {
     const { id, world, verifier, epochs } = this.member;
     invariant('leader-has-promised-no-later-epoch', epochs.accepted === this.epoch);
     this.health.dropLaggingFollowers();
-    this.server.touchSessions(this.throttle.resumingSessions());
+    this.server.sessions.touchSessions(this.throttle.resumingSessions());
     this.pingRounds.startRound(world.clock.monotonicMs(), this.throttle.isThrottling);
     this.learners.ping(this.server.proposals.pingZxid);
     const syncedIds = new Set([id, ...this.learners.syncedIds]);

@@ -24,12 +24,12 @@ import type { Leadership } from '#17-leader/lifecycle/leadership.js';
 import { type ProposalSink, Proposals } from '#17-leader/proposals.js';
 import { ReconfigCoordinator } from '#17-leader/reconfig/reconfig-coordinator.js';
 import { setupRequestProcessors } from '#17-leader/requests/leader-chain.js';
+import { LeaderSessions } from '#17-leader/requests/leader-sessions.js';
 import { decodeLearnerRequest } from '#17-leader/requests/learner-request.js';
 import { LeaderStats } from '#17-leader/stats/leader-stats.js';
-import { encodeRevalidateResult, type SessionTimeout } from '#29-zab/channel/packet-codec.js';
 import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
 import { MemberLog } from '#29-zab/member/member-log.js';
-import { epochZxid, type RequestPacket, type RevalidatePacket } from '#29-zab/quorum-packets.js';
+import { epochZxid, type RequestPacket } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
 
 export interface Proposal extends LoggedTxn {
@@ -65,6 +65,8 @@ export class LeaderZooKeeperServer {
   readonly proposals: Proposals<Proposal>;
   /** Counts the uncommitted bytes, for back-pressure. */
   readonly backlog: ProposalBacklog;
+  /** Extends sessions and moves them between servers. */
+  readonly sessions: LeaderSessions;
   private isOutOfZxids = false;
   private readonly dependencies: LeaderZooKeeperServerDependencies;
   /** Passes writes to the prep processor, which calls `propose`, and tracks all sessions. */
@@ -85,7 +87,9 @@ export class LeaderZooKeeperServer {
     const onFailure = (error: unknown): void => leadership.fail(error);
     this.dependencies = dependencies;
     this.stats = new LeaderStats(member);
-    this.reconfig = member.quorumSettings.reconfigEnabled ? new ReconfigCoordinator(member, learners, onFailure) : null;
+    this.reconfig = member.quorumSettings.reconfigEnabled
+      ? new ReconfigCoordinator(member, learners, () => this.proposals.ackedZxids, onFailure)
+      : null;
     const { createProposals = (sink) => new Proposals(member, epoch, sink) } = dependencies;
     this.proposals = createProposals({
       sendToFollowers: (packet) => learners.sendToFollowers(this.reconfig?.withActivation(packet) ?? packet),
@@ -97,7 +101,7 @@ export class LeaderZooKeeperServer {
     const { zkServer, chain, finalProcessor } = setupRequestProcessors(member, epoch, {
       propose: (request) => this.propose(request),
       readBarrier: (callback) => this.readBarrier(callback),
-      revalidate: (session, timeoutMs, callback) => this.moveSession(session, timeoutMs, member.id, callback),
+      revalidate: (session, timeoutMs, callback) => this.sessions.moveSession(session, timeoutMs, member.id, callback),
       report: () => this.stats.report(learners.synced, learners.observerStats, this.proposals.pendingSyncCount),
       // No session expires while requests wait at the gate, because they would fail before its close is proposed.
       expiryHorizonMs: (nowMs) => (this.reconfig?.gate?.isHolding ? 0 : dependencies.expiryHorizonMs(nowMs)),
@@ -113,6 +117,11 @@ export class LeaderZooKeeperServer {
       onFailure,
     });
     this.backlog = new ProposalBacklog(this.zkServer, this.log);
+    this.sessions = new LeaderSessions(chain, {
+      runInOrder: (task) => this.runInOrder(task),
+      startReadBarrier: (callback) => this.startReadBarrier(callback),
+      onSessionMoving: (session) => dependencies.onSessionMoving?.(session),
+    });
   }
 
   stop(): void {
@@ -154,7 +163,6 @@ export class LeaderZooKeeperServer {
   /** A server has logged a transaction and all earlier ones. */
   processAck(id: ServerId, ackedZxid: Zxid): void {
     this.stats.ackLatencies.onAck(id, ackedZxid);
-    this.reconfig?.onAck(id, ackedZxid);
     this.proposals.processAck(id, ackedZxid);
   }
 
@@ -200,50 +208,6 @@ export class LeaderZooKeeperServer {
   /** A learner has disconnected. */
   removeLearner(id: ServerId): void {
     this.stats.ackLatencies.removeServer(id);
-    this.reconfig?.removeLearner(id);
     this.proposals.removeLearner(id);
-  }
-
-  // ------------------------------------------------------------------------ sessions, which only the leader expires
-
-  /** Extends the sessions that a learner reports as active. It may report a timeout that was renegotiated since. */
-  touchSessions(activeSessions: Iterable<SessionTimeout>): void {
-    const { sessions } = this.chain;
-    for (const { id } of activeSessions) {
-      const session = sessions.get(id);
-      if (session) sessions.touch(session);
-    }
-  }
-
-  /** Moves a session to the learner to which its client has reconnected, and replies whether it is still open. */
-  revalidateSession(
-    learnerId: ServerId,
-    { sessionId, timeoutMs }: RevalidatePacket,
-    reply: (result: Buffer) => void,
-  ): void {
-    // If the session is closing, this submits its close ahead of the reply.
-    const session = this.chain.findSession(sessionId);
-    this.moveSession(session, timeoutMs, learnerId, (isOpen) => reply(encodeRevalidateResult({ sessionId, isOpen })));
-  }
-
-  /**
-   * In Zoowalk the answer waits like a `sync`. An expiry is final only once it is committed, and a deposed leader may not
-   * know that the session has begun or ended. And a write from the client's last connection may be uncommitted: a read
-   * would overtake it, and a learner could mistake it for a new one, because a client may start its xids over.
-   */
-  private moveSession(
-    session: Session | undefined,
-    timeoutMs: number,
-    to: ServerId,
-    answer: (isOpen: boolean) => void,
-  ): void {
-    this.runInOrder(() => {
-      const isOpen = session !== undefined && !session.isClosing;
-      if (isOpen) {
-        this.dependencies.onSessionMoving?.(session);
-        this.chain.onSessionMoved(session, timeoutMs, to);
-      }
-      this.startReadBarrier(() => answer(isOpen));
-    });
   }
 }

@@ -9,6 +9,7 @@
 import { invariant } from '#00-introduction/invariant.js';
 import type { QuorumPacket } from '#05-jute/records/quorum.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import type { ObserverRelay } from '#18-follower/extensions/observer-relay.js';
 import { leaderAddresses } from '#18-follower/leader-connector.js';
 import type { LearnerBehavior, LearnerContext, LearnerRole } from '#18-follower/learner-role.js';
 import { decodePacket, encodePacket, unexpectedPacket } from '#29-zab/channel/packet-codec.js';
@@ -17,32 +18,8 @@ import {
   type InformAndActivatePacket,
   type InformPacket,
   PacketType,
-  type PingPacket,
-  type RevalidateReplyPacket,
-  type SyncPacket,
 } from '#29-zab/quorum-packets.js';
 import type { LoggedTxn } from '#32-storage/history/committed-log.js';
-
-/** Serves observers from this follower (chapter 19). Their requests share its connection to the leader. */
-export interface ObserverRelay {
-  /** Called with each request that this server sends for its own clients. */
-  onLocalRequest(packet: Uint8Array): void;
-  /** Forwards a reply from the leader if it is for an observer. @returns whether it was */
-  relayReply(reply: SyncPacket | RevalidateReplyPacket): boolean;
-  onPing(packet: PingPacket): void;
-  /** Called after a committed transaction has been applied here. */
-  onCommit(txn: LoggedTxn): void;
-  stop(): Promise<void>;
-}
-
-/** @param createObserverRelay default: this follower serves no observers */
-export const createFollowerBehavior = (
-  createObserverRelay?: (context: LearnerContext) => ObserverRelay,
-): LearnerBehavior => ({
-  mode: 'follower',
-  masterAddresses: leaderAddresses,
-  createRole: (context) => new Follower(context, createObserverRelay?.(context) ?? null),
-});
 
 class Follower implements LearnerRole {
   /**
@@ -51,6 +28,7 @@ class Follower implements LearnerRole {
    * leader with its pending proposals, and `reconfig` watches it for changes of membership.
    */
   private readonly context: LearnerContext;
+  /** Null unless this follower serves observers (chapter 19). */
   private readonly observerRelay: ObserverRelay | null;
   private lastAckedZxid = NO_ZXID;
 
@@ -114,3 +92,12 @@ class Follower implements LearnerRole {
     this.observerRelay?.onCommit(txn);
   }
 }
+
+/** @param createObserverRelay default: this follower serves no observers */
+export const createFollowerBehavior = (
+  createObserverRelay?: (context: LearnerContext) => ObserverRelay,
+): LearnerBehavior => ({
+  mode: 'follower',
+  masterAddresses: leaderAddresses,
+  createRole: (context) => new Follower(context, createObserverRelay?.(context) ?? null),
+});

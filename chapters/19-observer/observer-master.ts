@@ -28,7 +28,7 @@ import type {
 import { LearnerRegistry } from '#17-leader/learner-registry.js';
 import { leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
 import { listenForLearners } from '#17-leader/lifecycle/learner-cnx-acceptor.js';
-import type { ObserverRelay } from '#18-follower/follower.js';
+import type { ObserverRelay } from '#18-follower/extensions/observer-relay.js';
 import type { LearnerContext } from '#18-follower/learner-role.js';
 import { SessionRoutes } from '#19-observer/extensions/session-routes.js';
 import {

@@ -11,7 +11,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { parentOf } from '#06-network-protocol/znode/paths.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
-import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
@@ -242,7 +242,7 @@ export class Counter {
     { stat }: CounterState,
     value: number,
     signal: AbortSignal,
-  ): Promise<Step> {
+  ): Promise<Op> {
     const { path } = this.recipe;
     const data = this.format.write(value);
     if (stat) {

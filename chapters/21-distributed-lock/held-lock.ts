@@ -135,11 +135,6 @@ export class HeldLock implements AsyncDisposable {
     return new HeldLock(this.grant);
   }
 
-  /** @deprecated Use `reenter`. */
-  again(): HeldLock {
-    return this.reenter();
-  }
-
   /**
    * Releases this handle. Releasing the last handle deletes the lock node, retrying across connection loss, and
    * resolves once the node is gone. Later calls do nothing.

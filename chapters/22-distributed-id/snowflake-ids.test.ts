@@ -28,7 +28,7 @@ describe('a Snowflake ID', () => {
     const atMs = Date.UTC(2026, 11, 24, 9, 30);
     const id = composeSnowflake(tickAt(atMs) + 5, 17);
     expect([id, formatSnowflake(id)]).toEqual([261787484160069637n, '03a20e5470011005']);
-    expect(parseSnowflake(id)).toEqual({ timestamp: new Date(atMs), madeAt: new Date(atMs), worker: 17, count: 5 });
+    expect(parseSnowflake(id)).toEqual({ timestamp: new Date(atMs), worker: 17, count: 5 });
     const inOrder = [0n, 9n, 10n, 255n, id, composeSnowflake(tickAt(atMs + 1), 0), 2n ** 63n - 1n];
     expect(inOrder.map(formatSnowflake).sort()).toEqual(inOrder.map(formatSnowflake));
     expect(BigInt(`0x${formatSnowflake(id)}`)).toBe(id);

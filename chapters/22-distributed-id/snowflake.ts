@@ -19,8 +19,6 @@ export const IDS_PER_MS = 2 ** 12;
 export interface SnowflakeParts {
   /** The ID's timestamp, taken from the clock of the worker that generated it. */
   readonly timestamp: Date;
-  /** @deprecated Use `timestamp`. */
-  readonly madeAt: Date;
   /** The worker ID that the generator held at the time. */
   readonly worker: number;
   /** The counter, which distinguishes a worker's IDs within one millisecond. Starts at 0. */
@@ -55,10 +53,8 @@ export function composeSnowflake(tick: number, worker: number): bigint {
 export function parseSnowflake(id: bigint): SnowflakeParts {
   checkArgument('id', id, SNOWFLAKE_ARGUMENT);
   const timeAndWorker = Number(id / BigInt(IDS_PER_MS));
-  const timestamp = new Date(EPOCH_MS + Math.floor(timeAndWorker / MAX_WORKERS));
   return {
-    timestamp,
-    madeAt: timestamp,
+    timestamp: new Date(EPOCH_MS + Math.floor(timeAndWorker / MAX_WORKERS)),
     worker: timeAndWorker % MAX_WORKERS,
     count: Number(id % BigInt(IDS_PER_MS)),
   };

@@ -25,15 +25,15 @@ class BalancerHarness {
 
   constructor(options: BalancerOptions = {}) {
     const clock = { monotonicMs: () => this.nowMs } as World['clock'];
-    this.balancer = new Balancer({ clock, random: new SeededRandom(7) }, { restMs: 1000, ...options });
+    this.balancer = new Balancer({ clock, random: new SeededRandom(7) }, { cooldownMs: 1000, ...options });
     this.balancer.update(['w1', 'w2', 'w3'].map((id) => instance(id)));
   }
 
   /** Makes `count` calls in sequence. @returns the distinct instances that were called */
-  async send(count: number, tries = 1): Promise<string> {
+  async send(count: number, maxAttempts = 1): Promise<string> {
     this.called.length = 0;
     for (let index = 0; index < count; index++) {
-      await this.balancer.call(this.handleCall, { key: `${index}`, tries }).catch(() => {});
+      await this.balancer.call(this.handleCall, { key: `${index}`, maxAttempts }).catch(() => {});
     }
     return [...new Set(this.called)].sort().join(' ');
   }
@@ -77,7 +77,7 @@ test('when all instances are in cooldown, all remain eligible', async () => {
   await expect(calls.balancer.call(async () => 'yes')).resolves.toBe('yes');
 });
 
-test('retries on another instance when tries allows it', async () => {
+test('retries on another instance when maxAttempts allows it', async () => {
   const calls = new BalancerHarness();
   calls.broken.add('w1').add('w2');
   await expect(
@@ -86,7 +86,7 @@ test('retries on another instance when tries allows it', async () => {
         if (id !== 'w3') throw new Error(id);
         return id;
       },
-      { tries: 3 },
+      { maxAttempts: 3 },
     ),
   ).resolves.toBe('w3');
 });
@@ -101,7 +101,7 @@ test('an error that is not an instance failure is thrown at once and starts no c
         called++;
         throw aborted;
       },
-      { tries: 3 },
+      { maxAttempts: 3 },
     );
   for (let index = 0; index < 3; index++) await expect(call()).rejects.toBe(aborted);
   expect(called).toBe(3);
@@ -123,7 +123,9 @@ test('after an empty list, instances are kept until calls to them fail', async (
 test("a call's error is preserved when no instance is left to retry on", async () => {
   const { balancer } = new BalancerHarness();
   balancer.update([]);
-  await expect(balancer.call(() => Promise.reject(new Error('refused')), { tries: 9 })).rejects.toThrow('refused');
+  await expect(balancer.call(() => Promise.reject(new Error('refused')), { maxAttempts: 9 })).rejects.toThrow(
+    'refused',
+  );
 });
 
 test("a list update preserves an instance's cooldown unless the instance has restarted", async () => {
@@ -135,10 +137,10 @@ test("a list update preserves an instance's cooldown unless the instance has res
 });
 
 test('rejects invalid arguments', async () => {
-  expect(() => new BalancerHarness({ restMs: -1 })).toThrow(
-    'restMs must be an integer number of milliseconds, at least 0',
+  expect(() => new BalancerHarness({ cooldownMs: -1 })).toThrow(
+    'cooldownMs must be an integer number of milliseconds, at least 0',
   );
   const { balancer } = new BalancerHarness();
   await expect(balancer.call(null as never)).rejects.toThrow('run must be a function');
-  await expect(balancer.call(async () => {}, { tries: 0 })).rejects.toThrow('tries must be');
+  await expect(balancer.call(async () => {}, { maxAttempts: 0 })).rejects.toThrow('maxAttempts must be');
 });

@@ -18,8 +18,6 @@ import { aFunction, aString, integerInRange, type OptionSchema } from '#runtime/
 export interface LoadedCandidate extends Candidate {
   /** The number of this balancer's calls to the instance that are in flight. */
   readonly inFlight: number;
-  /** @deprecated Use `inFlight`. */
-  readonly underWay: number;
 }
 
 /** Picks one of the candidates, which are never empty. `key` is the routing key of the call. */
@@ -41,8 +39,6 @@ export interface BalancerOptions {
   readonly strategy?: StrategyName | CustomStrategy;
   /** How long an instance is skipped after a call to it has failed. Default: 5000. */
   readonly cooldownMs?: number;
-  /** @deprecated Use `cooldownMs`. */
-  readonly restMs?: number;
   /**
    * Whether an error counts as a failure of the instance. By default, every error does except an `AbortError`, which
    * the caller caused.
@@ -59,8 +55,6 @@ export interface BalancedCallOptions extends CallOptions {
    * Default: 1.
    */
   readonly maxAttempts?: number;
-  /** @deprecated Use `maxAttempts`. */
-  readonly tries?: number;
 }
 
 export const BALANCER_OPTIONS: OptionSchema<BalancerOptions> = {
@@ -69,14 +63,11 @@ export const BALANCER_OPTIONS: OptionSchema<BalancerOptions> = {
     matches: (value) => aFunction.matches(value) || Object.hasOwn(strategies, value as string),
   },
   cooldownMs: milliseconds(0),
-  restMs: milliseconds(0),
   isFailure: aFunction,
 };
-const ATTEMPTS_OPTION = integerInRange(1, Number.MAX_SAFE_INTEGER);
 const BALANCED_CALL_OPTIONS: OptionSchema<BalancedCallOptions> = {
   key: aString,
-  maxAttempts: ATTEMPTS_OPTION,
-  tries: ATTEMPTS_OPTION,
+  maxAttempts: integerInRange(1, Number.MAX_SAFE_INTEGER),
   ...CALL_OPTIONS,
 };
 
@@ -93,7 +84,7 @@ export class Balancer extends Emitter<BalancerEvents> implements AsyncDisposable
     const { clock, random } = world;
     this.world = world;
     checkOptions('the options of a balancer', options, BALANCER_OPTIONS);
-    const { strategy = 'twoChoices', restMs = 5000, cooldownMs = restMs, isFailure = isNotAbortError } = options;
+    const { strategy = 'twoChoices', cooldownMs = 5000, isFailure = isNotAbortError } = options;
     const choose = typeof strategy === 'string' ? strategies[strategy](random) : withInFlight(strategy);
     this.pool = new InstancePool({ clock, choose, restMs: cooldownMs, isFailure });
     this.isFailure = isFailure;
@@ -142,7 +133,7 @@ export class Balancer extends Emitter<BalancerEvents> implements AsyncDisposable
   async call<T>(run: BalancedCall<T>, options: BalancedCallOptions = {}): Promise<T> {
     checkArgument('run', run, aFunction);
     checkOptions('the options of call', options, BALANCED_CALL_OPTIONS);
-    const { key, tries = 1, maxAttempts = tries } = options;
+    const { key, maxAttempts = 1 } = options;
     return withinLimits(this.world, CALL, options, async (signal) => {
       for (let attempt = 1; ; attempt++) {
         const member = this.pool.next(key);

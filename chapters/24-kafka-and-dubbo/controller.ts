@@ -11,7 +11,7 @@
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { MultiException } from '#10-client-cnxn/client-errors.js';
-import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CacheChange } from '#13-curator/cache/cache-changes.js';
 import { openCache, type TreeCache } from '#13-curator/tree-cache.js';
@@ -157,7 +157,7 @@ export class Controller {
   }
 
   /** Applies `steps` atomically, provided that this controller's epoch is still current. */
-  private async fencedWrite(steps: readonly Step[]): Promise<void> {
+  private async fencedWrite(steps: readonly Op[]): Promise<void> {
     try {
       await this.client.multi([{ op: 'check', path: CONTROLLER_EPOCH_PATH, version: this.term.version }, ...steps]);
     } catch (error) {

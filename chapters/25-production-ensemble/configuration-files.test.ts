@@ -8,6 +8,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { type Disk, DiskError } from '#00-introduction/world.js';
+import { decodeConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { type PeerConfiguration, readConfiguration } from '#08-cluster-startup/config/configuration.js';
 import { parseQuorum } from '#14-leader-election/quorum-config.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
@@ -67,7 +68,7 @@ class Server {
 
   /** Reads the configuration as a starting server does. */
   read(properties: Record<string, string> = {}): PeerConfiguration {
-    const file = { name: 'zoo.cfg', text: this.text('zoo.cfg') };
+    const file = { name: 'zoo.cfg', text: decodeConfigFile(this.disk.readFile('/conf/zoo.cfg')) };
     const read = readConfiguration(
       { file, properties },
       { disk: this.disk, absolutePath: (path) => path.replace(/^(?!\/)/, '/conf/') },
@@ -134,6 +135,21 @@ describe('when a configuration is committed', () => {
     expect(server.read()).toMatchObject({ lastSeenQuorum: null, server: { clientPort: 2181 }, warnings: [] });
     expect(server.read().quorum.toText()).toBe(next.toText());
     proves('FI-2', 'RC-05', 'RC-14');
+  });
+
+  test.each([
+    ['ISO 8859-1', '', 'latin1', '/Jürgen'],
+    ['UTF-8 without a byte order mark', '', 'utf8', '/Ärger/测试'],
+    ['UTF-8', '\ufeff', 'utf8', '/Jürgen/€/🦓'],
+    ['UTF-16', '\ufeff', 'utf16le', '/Jürgen/€/🦓'],
+    ['UTF-8 with backslashes', '\ufeff', 'utf8', String.raw`/a\测/b\\试/c\\\测`],
+  ] as const)('a zoo.cfg in %s keeps its values', async (_, mark, encoding, path) => {
+    const saved = Buffer.from(`${mark}dataLogDir=${path}\n# für uns\n${STATIC_CONFIG}`, encoding).toString('latin1');
+    const server = new Server(saved);
+    const { dataLogDir } = server.read().server;
+    await server.commit(configuration('100000005', 1, 2, 4));
+    expect(server.text('zoo.cfg.bak')).toBe(saved);
+    expect(server.read().server.dataLogDir).toBe(dataLogDir);
   });
 
   test('clientPort stays in zoo.cfg if the server line has no client port', async () => {

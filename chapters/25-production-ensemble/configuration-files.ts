@@ -304,8 +304,10 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
 }
 
 /** Encodes text as a Java properties file does, with Unicode escapes for characters outside Latin-1. */
-const encodeLatin1 = (text: string): Buffer =>
-  Buffer.from(
-    text.replace(/[^\0-\xff]/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`),
-    'latin1',
+function encodeLatin1(text: string): Buffer {
+  // A single backslash before such a character means nothing, but it would cancel the escape.
+  const escaped = text.replace(/\\\\|\\?([^\0-\xff])/g, (match, character?: string) =>
+    character === undefined ? match : `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
+  return Buffer.from(escaped, 'latin1');
+}

@@ -6,8 +6,9 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import type { Log } from '#00-introduction/world.js';
-import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
+import { ConfigError, nulCharacterError } from '#07-standalone-startup/config/config-entry.js';
 import {
   CLIENT_FLAG_VARIABLES,
   type Environment,
@@ -99,17 +100,18 @@ function keepInherited(properties: Map<string, JvmProperty>, inherited: JvmPrope
   }
 }
 
-/** @throws {ConfigError} if Java would not start with the file */
+/** @throws {ConfigError} if the flags in the file would be lost */
 function readOptionsFile(path: string, variable: string): string {
   const text = readOrNull(path);
-  if (text !== null && !/\0D\0|^\s*@/m.test(text)) return text;
-  const need = text === null ? 'exist and be readable' : 'be UTF-8 text, and cannot name another with @';
+  if (text?.includes('\0')) throw nulCharacterError(`${variable}: the options file ${path}`);
+  if (text !== null && !/^\s*@/m.test(text)) return text;
+  const need = text === null ? 'exist and be readable' : 'not name another with @';
   throw new ConfigError(`${variable}: the options file ${path} must ${need}; correct it or remove the flag`);
 }
 
 function readOrNull(path: string): string | null {
   try {
-    return readFileSync(path, 'utf8');
+    return legacyHookDecode(readFileSync(path));
   } catch {
     return null;
   }

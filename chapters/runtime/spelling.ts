@@ -1,9 +1,6 @@
 /** Finds the name that a misspelled one was meant to be. */
 import editDistance from 'leven';
 
-// Students' files may import it from here.
-export { editDistance };
-
 const MAX_TYPOS = 2;
 
 /** @returns the nearest candidate that differs only in case, underscores and a few typos, if there is one */

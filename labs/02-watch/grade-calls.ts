@@ -182,7 +182,7 @@ class Fixture {
 
   observe(): Record<string, unknown> {
     const { watchCount, pathCount, watcherCount } = this.watches;
-    const registered = [...this.entries()].flatMap(([path, modes]) =>
+    const registered = [...this.watches.entries()].flatMap(([path, modes]) =>
       [...modes].map(([watcher, mode]) => `${namesOf([watcher])} at ${path}: ${mode}`),
     );
     return {
@@ -217,17 +217,6 @@ class Fixture {
     if (above.length > 0 && held !== 0) reach(WATCH_SITUATIONS.pathAndAncestor);
     if (above.some((modes) => modes & STANDARD)) reach(WATCH_SITUATIONS.otherModeOnAncestor);
     if (isSuppressed && held & STANDARD) reach(WATCH_SITUATIONS.suppressedOneShot);
-  }
-
-  /** In a file written for the first released starter, `entries` lists nothing, so that file is queried with `contains`. */
-  private entries(): Iterable<readonly [string, Iterable<readonly [Watcher, number]>]> {
-    const { watches } = this;
-    const listed = [...(watches.entries?.() ?? [])];
-    if (listed.length > 0) return listed;
-    return ['/', ...PATHS].map((path) => {
-      const modes = [...this.listeners.values()].map((watcher) => [watcher, modesOf(watches, path, watcher)] as const);
-      return [path, modes.filter(([, mode]) => mode !== 0)];
-    });
   }
 
   private listener(name: string): Listener {

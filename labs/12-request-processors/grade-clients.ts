@@ -10,7 +10,7 @@ import { hex } from '#06-network-protocol/ids.js';
 import { OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
 import { CreateMode, isSequential } from '#06-network-protocol/znode/create-mode.js';
 import { MultiException } from '#10-client-cnxn/client-errors.js';
-import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { toFileViews } from '#simulator/cluster/server/data-views.js';
 import type { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
@@ -64,7 +64,7 @@ const exists: RequestGenerator = (random) => {
 };
 
 const multi: RequestGenerator = (random) => {
-  const steps = Array.from({ length: 2 + random.integer(3) }, (): Step => {
+  const steps = Array.from({ length: 2 + random.integer(3) }, (): Op => {
     const [path, version] = [pick(random, PATHS), pick(random, VERSIONS)];
     const op = pick(random, ['create', 'create', 'delete', 'setData', 'check', 'sequential'] as const);
     if (op === 'create') return { op, path };
@@ -75,7 +75,7 @@ const multi: RequestGenerator = (random) => {
     if (step.op === 'create') return `create ${step.path}${isSequential(step.mode ?? 0) ? ', sequential' : ''}`;
     return `${step.op} ${step.path}, version ${'version' in step ? step.version : ''}`;
   });
-  const below = (base: string): Step[] => steps.map((step) => ({ ...step, path: base + step.path }));
+  const below = (base: string): Op[] => steps.map((step) => ({ ...step, path: base + step.path }));
   return { text: `multi [${texts.join('; ')}]`, send: (client, base) => client.multi(below(base)) };
 };
 

@@ -106,7 +106,7 @@ async function show(): Promise<void> {
 }
 
 console.log(
-  `\nRunning your election code with ${usesApache ? 'servers of Apache ZooKeeper' : 'our servers (Apache ZooKeeper is not installed here)'} …`,
+  `\nRunning your election code with ${usesApache ? 'servers of Apache ZooKeeper' : "our servers (Apache's are not installed)"} …`,
 );
 await show();
 process.exit(0);

@@ -10,7 +10,6 @@ import type { SeededRandom } from '#simulator/world/seeded-random.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';
-import { learnerFile } from '../runner/migration/compat/first-release.js';
 import { sendPacket } from './grade-packets.js';
 import { comparablePlan, PLAN_SITUATIONS, randomHistories } from './grade-plans.js';
 import { settleAfter } from './grade-progress.js';
@@ -123,7 +122,7 @@ function generate(random: SeededRandom, _index: number, calls: readonly Call[]):
     isPipelined: random.integer(2) === 0,
     hasPings: random.integer(2) === 0,
     skips: random.integer(4) === 0,
-    isReconfig: random.integer(2) === 0 && !learnerFile.isFromFirstRelease,
+    isReconfig: random.integer(2) === 0,
   };
 }
 

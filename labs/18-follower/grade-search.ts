@@ -4,7 +4,6 @@ import * as module from '#18-follower/learner-request-chain.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { fingerprintOf, type SearchSpec } from '../runner/checks/search.js';
 import { reach } from '../runner/checks/situations.js';
-import { learnerFile } from '../runner/migration/compat/first-release.js';
 import { type Client, ScriptedEnsemble } from './grade-ensemble.js';
 import type { ClientAction, Connection, Follower } from './grade-follower.js';
 
@@ -71,7 +70,7 @@ class System {
     this.programs = programs.map(({ name, actions }) => ({ name, actions: [...actions] }));
     for (const { name, server = 0, countsFromZero } of programs) {
       if (!this.ensemble.clients.has(name)) this.ensemble.addClient(name, this.ensemble.followers[server]);
-      if (countsFromZero && !learnerFile.isFromFirstRelease) (this.ensemble.clients.get(name) as Client).lastXid = -1;
+      if (countsFromZero) (this.ensemble.clients.get(name) as Client).lastXid = -1;
     }
   }
 

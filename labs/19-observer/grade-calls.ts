@@ -2,7 +2,6 @@
 import { PacketType } from '#29-zab/quorum-packets.js';
 import { type ComparisonSpec, oneOf, simplifyToward } from '../runner/checks/comparison.js';
 import { reach } from '../runner/checks/situations.js';
-import { learnerFile } from '../runner/migration/compat/first-release.js';
 import {
   LAST_COUNTER,
   MAX_BACKLOG_BYTES,
@@ -80,7 +79,6 @@ class Fixture {
 
   private processPacket(step: Step): void {
     const { packet } = step;
-    if (learnerFile.isFromFirstRelease && RECONFIG_PACKETS.includes(packet)) return;
     const isHeartbeat = packet === 'ping' && step.isHeartbeat;
     if (packet === 'informAndActivate') reach(SITUATIONS.reconfig);
     if (isHeartbeat) reach(SITUATIONS.heartbeat);

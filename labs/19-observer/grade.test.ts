@@ -3,7 +3,6 @@ import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensembl
 import { compared, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHoldInShortRun, expectSessionKept } from '../runner/checks/ensemble-checks.js';
 import { EVEN_RUNS, withEvenEnsembles } from '../runner/checks/even-ensembles.js';
-import { learnerFile } from '../runner/migration/compat/first-release.js';
 import { OBSERVER_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { LOAD_CASES, observeUnderLoad } from './grade-load.js';
 import {
@@ -122,7 +121,6 @@ unit({ gap: '19.3', name: 'a reconfiguration is activated before it is applied',
     observer.processPacket(name, counter);
     return observer.drainEffects();
   };
-  if (learnerFile.isFromFirstRelease) return;
   for (const counter of [6, 5, 7]) {
     const expected = ['the new configuration is activated', ...effectsOf('inform', counter)];
     attempt.equal(effectsOf('informAndActivate', counter), expected, 'the effects');

@@ -24,9 +24,9 @@ const clients = await Promise.all(WORKERS.map(() => connect(address)));
 for (const [index, client] of clients.entries()) {
   const order = await new Sequence(client, '/payout/orders').next();
   const id = await new SnowflakeIds(client, '/payout/ids').next();
-  const { madeAt, worker } = parseSnowflake(id);
+  const { timestamp, worker } = parseSnowflake(id);
   console.log(
-    `  ${WORKERS[index]}  order ${String(order).padEnd(4)} payment ${id}, from worker ${worker} at ${madeAt.toISOString()}`,
+    `  ${WORKERS[index]}  order ${String(order).padEnd(4)} payment ${id}, from worker ${worker} at ${timestamp.toISOString()}`,
   );
 }
 

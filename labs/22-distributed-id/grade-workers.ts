@@ -214,8 +214,8 @@ function expectUnique<T extends bigint | number>(
 
 function formatId(id: bigint | number): string {
   if (typeof id === 'number') return String(id);
-  const { madeAt, worker, count } = parseSnowflake(id);
-  return `${madeAt.toISOString().slice(11, 23)}/${worker}/${count}`;
+  const { timestamp, worker, count } = parseSnowflake(id);
+  return `${timestamp.toISOString().slice(11, 23)}/${worker}/${count}`;
 }
 
 function ignoreSessionLoss(error: unknown): null {

@@ -70,7 +70,7 @@ async function startService(attempt: SimulatedAttempt) {
   const shops: Balancer[] = [];
   for (const name of SHOPS) {
     const discovery = await open(name);
-    shops.push(await zoo.settle(discovery.find('payout', { strategy: 'random', restMs: COOLDOWN_MS })));
+    shops.push(await zoo.settle(discovery.find('payout', { strategy: 'random', cooldownMs: COOLDOWN_MS })));
   }
   return { shops, workers };
 }

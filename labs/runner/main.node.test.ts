@@ -1,6 +1,5 @@
 /** End-to-end tests of the command line, run in a copy of the project. */
 import { execFile, spawn } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,11 +7,8 @@ import { strFromU8, unzipSync } from 'fflate';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { copyTree } from '#runtime/node/file-tree.node.js';
 import type { GradeResult } from './grading/result.js';
-import { readReleasedAnswers } from './migration/released-answers.node.js';
-import { fileNamesOf } from './migration/releases.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace } from './project.node.js';
 import { readStepAnswers, readWrongAnswers } from './verify/known-answers.node.js';
-import { isCurrentFilePassing } from './workspace/progress.node.js';
 
 // Some tests grade a whole class, and a busy machine may take minutes to use up a CPU limit.
 vi.setConfig({ testTimeout: 600_000, hookTimeout: 600_000 });
@@ -486,55 +482,6 @@ test('an unsafe answer earns half of the points, unless the teacher turns the ca
   };
   expect(score).toBeGreaterThan(half);
   expect(output).toContain('violates mutual-exclusion');
-});
-
-describe('a file that was written for a released starter', () => {
-  let renamedLab: Lab;
-  let releasedName: string;
-  let released: string;
-
-  beforeAll(async () => {
-    renamedLab = findLab(await loadLabs(), '23');
-    releasedName = fileNamesOf(renamedLab).at(-1) as string;
-    released = `\ufeff// My notes.\n${readReleasedAnswers(renamedLab)[0]?.text}`.replaceAll('\n', '\r\n');
-  });
-
-  test("is migrated once in the learner's checkout, and keeps its grade", async () => {
-    const { points } = renamedLab.manifest;
-    const progressFile = workspace.path('labs', '.progress', `${renamedLab.folder}.json`);
-    const passedFile = createHash('sha256').update(released).digest('hex');
-    mkdirSync(join(progressFile, '..'));
-    writeFileSync(progressFile, JSON.stringify({ points, hasPassed: true, passedFile, gap: null, hints: {} }));
-    writeFileSync(workspace.labFile(renamedLab, releasedName), released);
-
-    const listed = await run(['list', '--json']);
-    expect(JSON.parse(listed.out)).toContainEqual(expect.objectContaining({ number: '23', state: 'passed' }));
-    expect(listed.err).toContain(`Your original is in labs/${renamedLab.folder}/${releasedName}.before-1`);
-    expect(readFileSync(workspace.labFile(renamedLab, `${releasedName}.before-1`), 'utf8')).toBe(released);
-    expect(readFileSync(workspace.learnerFile(renamedLab), 'utf8')).toMatch(/^\ufeff\/\/ My notes\.\r\n/);
-    expect(isCurrentFilePassing(workspace, renamedLab)).toBe(true);
-
-    const { code, out, err } = await run(['23', '--json']);
-    expect([code, err, (JSON.parse(out) as GradeResult).points]).toEqual([0, '', points]);
-  });
-
-  test('is graded in a class under its released name, and the submission is not changed', async () => {
-    const folder = workspace.path('released-class');
-    const paths = [join('alice', releasedName), `bob-${releasedName}`];
-    mkdirSync(join(folder, 'alice'), { recursive: true });
-    writeFileSync(join(folder, 'alice', 'notes.ts'), '');
-    for (const path of paths) writeFileSync(join(folder, path), released);
-    const before = readdirSync(folder, { recursive: true });
-
-    await run(['class', folder, '--out', workspace.path('released-out')]);
-    const { points } = renamedLab.manifest;
-    expect(JSON.parse(readFileSync(workspace.path('released-out/grades.json'), 'utf8'))).toMatchObject([
-      { student: 'alice', lab: renamedLab.folder, points },
-      { student: 'bob', lab: renamedLab.folder, points },
-    ]);
-    expect(readdirSync(folder, { recursive: true })).toEqual(before);
-    expect(paths.map((path) => readFileSync(join(folder, path), 'utf8'))).toEqual([released, released]);
-  });
 });
 
 test("the capstone's first step ends on three real servers, and the second shows the harm before the invariant", async () => {

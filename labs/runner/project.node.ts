@@ -13,6 +13,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpath
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { copyTree, removeTree } from '#runtime/node/file-tree.node.js';
 import { type LabManifest, labModuleOf } from './manifest.js';
 
@@ -163,15 +164,9 @@ export function readTextOrEmpty(path: string): string {
   }
 }
 
+/** UTF-8, or the UTF-16 with a byte order mark that Windows PowerShell writes when output is redirected to a file. */
 export function readWithLineEndings(path: string): string {
-  const bytes = readFileSync(path);
-  return new TextDecoder(detectEncoding(bytes)).decode(bytes);
-}
-
-/** By the byte order mark. Windows PowerShell writes UTF-16 when output is redirected to a file. */
-export function detectEncoding([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
-  if (first === 0xff && second === 0xfe) return 'utf-16le';
-  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
+  return legacyHookDecode(readFileSync(path));
 }
 
 export function ensureDir(path: string): void {

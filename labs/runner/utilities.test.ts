@@ -10,7 +10,6 @@ import { explainSwallowedFlags } from './commands/npm-flags.node.js';
 import { normalizeArgs } from './commands/program.node.js';
 import type { Lab } from './project.node.js';
 import { formatValue } from './report/format-value.js';
-import { wrap } from './report/theme.js';
 
 const lab = (number: string, folder: string, file: string): Lab => ({
   number,
@@ -120,13 +119,6 @@ describe('flags that npm consumes', () => {
     expect(explainSwallowedFlags(all, ['11'], npm, known)).toBeNull();
     expect(explainSwallowedFlags(all, ['11'], { npm_config_check: 'true' }, known)).toBeNull();
   });
-});
-
-test('wrap breaks between words and preserves indentation', () => {
-  expect(wrap('one two three', 11)).toEqual(['one two', 'three']);
-  expect(wrap('  [ 5000, 6000 ]', 12)).toEqual(['  [ 5000,', '  6000 ]']);
-  expect(wrap('a\n\nb', 10)).toEqual(['a', '', 'b']);
-  expect(wrap('x'.repeat(25), 10)).toEqual(['xxxxxxxxxx', 'xxxxxxxxxx', 'xxxxx']);
 });
 
 test.each([

@@ -1,9 +1,10 @@
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { type AddressInfo, Server } from 'node:net';
-import { networkInterfaces, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { hasIpv6 } from '#tests/harness/platform.node.js';
 import { fingerprintOf } from './inputs.node.js';
 import { LocalBuild, type LocalStep } from './local-build.node.js';
 import { serveDirectory } from './static-server.node.js';
@@ -188,9 +189,6 @@ test.each([
 });
 
 describe('on localhost', () => {
-  const hasIpv6 = Object.values(networkInterfaces())
-    .flat()
-    .some((each) => each?.address === '::1');
   const serve = (port: number) =>
     serveDirectory(createFolder('index.html'), '/', { host: 'localhost', port, substitute: () => null });
 

@@ -10,7 +10,7 @@
  *     ── bob reads /alice ──
  */
 
-import { truncate, wrap } from '#simulator/diagram/fit-text.js';
+import { truncate, wrap } from '#runtime/fit-text.js';
 
 /** One entry of a sequence diagram. */
 export interface DiagramEntry {

@@ -1,10 +1,8 @@
 /**
  * Stores a run in a URL's query, so that it can be shared. A run is determined by its inputs, so they are all that the
  * link needs: `?run=three-servers&seed=7&story=2&actions=[[0,{"kind":"kill","server":3}]]`. With `step` in place of
- * `story`, it opens the packets at that frame. Without `syntax=shell`, its commands have the syntax of
- * `released-syntax.ts`.
+ * `story`, it opens the packets at that frame.
  */
-import { toShellSyntax } from '#simulator/player/released-syntax.js';
 import type { RunOptions, ScheduledAction } from '#simulator/player/stepped-run.js';
 
 export interface RunLink {
@@ -22,7 +20,7 @@ export class RunLinkError extends Error {
   override readonly name = 'RunLinkError';
 }
 
-const PARAMETERS = ['run', 'seed', 'story', 'step', 'view', 'choices', 'actions', 'syntax'] as const;
+const PARAMETERS = ['run', 'seed', 'story', 'step', 'view', 'choices', 'actions'] as const;
 const MAX_ACTIONS = 200;
 export const MAX_TEXT_LENGTH = 1000;
 /** Bounds every duration, so that a link cannot keep the reader's browser busy for long. */
@@ -47,8 +45,6 @@ export function writeRunLink(query: string, { scenario, inputs, mode, step, view
   parameters.set(mode === 'story' ? 'story' : 'step', String(step));
   if (view !== null) parameters.set('view', view);
   if (Object.keys(inputs.choices).length > 0) parameters.set('choices', JSON.stringify(inputs.choices));
-  // It precedes the actions, so that a truncated link cannot be taken for an older one.
-  if (inputs.actions.some(({ action }) => isOperation(action))) parameters.set('syntax', 'shell');
   const actions = inputs.actions.map(({ afterFrame, action }) => [afterFrame, action]);
   if (actions.length > 0) parameters.set('actions', JSON.stringify(actions));
   return `?${parameters}`;
@@ -70,10 +66,8 @@ export function readRunLink(query: string): RunLink | null {
     if (!isValid(value)) throw new RunLinkError(`its "${name}" parameter is not valid`);
     return value;
   };
-  const upgrade = (action: unknown): unknown =>
-    isOperation(action) && !parameters.has('syntax') ? { ...action, line: toShellSyntax(action.line) } : action;
   const actions = read('actions', '[]', isActionList).map(
-    ([afterFrame, action]): ScheduledAction<unknown> => ({ afterFrame, action: upgrade(action) }),
+    ([afterFrame, action]): ScheduledAction<unknown> => ({ afterFrame, action }),
   );
   // Only the packets have tabs.
   const mode = !parameters.has('story') && (parameters.has('step') || parameters.has('view')) ? 'packets' : 'story';
@@ -100,9 +94,6 @@ const isText = (value: unknown): value is string => typeof value === 'string' &&
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
-
-const isOperation = (action: unknown): action is { readonly line: string } =>
-  isRecord(action) && action.kind === 'operation';
 
 const isChoices = (value: unknown): value is Readonly<Record<string, string>> =>
   isRecord(value) && Object.values(value).every(isText);

@@ -2,8 +2,6 @@
  * The timing of a standalone server's transaction log in the stories and the Playground. Most runs are not about the disk,
  * so a commit takes no time, and is part of the step that causes it. Only after a read or a pipelined request does an fsync
  * take its usual time, so that a story can show what happens meanwhile.
- *
- * Links to runs place the reader's actions by step or by time, so these rules must not change.
  */
 import type { Disk, DiskFile } from '#00-introduction/world.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';

@@ -18,7 +18,6 @@ const action: fc.Arbitrary<Action> = fc.oneof(
 );
 const link = fc.record({
   servers: fc.constantFrom(1, 3),
-  knowsAllHosts: fc.boolean(),
   actions: fc.array(fc.tuple(action, time).map(([each, atMs]) => ({ ...each, atMs }))),
   atMs: time,
   isPaused: fc.boolean(),
@@ -28,11 +27,6 @@ const link = fc.record({
 
 test('a link holds the run that it was written for', () => {
   fc.assert(fc.property(link, (run) => void expect(readPlaygroundLink(writePlaygroundLink(run))).toEqual(run)));
-});
-
-test('the shells know all hosts, unless a released link holds a run', () => {
-  const queries = ['', '?servers=3&try=quorum', '?servers=3&at=500', '?do=0+kill+zoo1'];
-  expect(queries.map((query) => readPlaygroundLink(query).knowsAllHosts)).toEqual([true, true, false, false]);
 });
 
 test('a truncated link is read or rejected with a PlaygroundLinkError', () => {

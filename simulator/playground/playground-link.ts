@@ -1,6 +1,6 @@
 /**
  * What a reader can do in the Playground, and the link that repeats it. A run is determined by its actions and their
- * times in milliseconds: `?servers=3&hosts=all&do=0+type+w1+create+/payout&do=900+kill+zoo3&at=5000`.
+ * times in milliseconds: `?servers=3&do=0+type+w1+create+/payout&do=900+kill+zoo3&at=5000`.
  *
  * The site's build loads this file, so it imports nothing.
  */
@@ -21,8 +21,6 @@ export interface TimedAction extends Action {
 export interface PlaygroundLink {
   /** One is a standalone server. */
   readonly servers: 1 | 3;
-  /** Whether each shell starts with the addresses of all servers, or with only one: zoo1 for w1, and zoo2 for w2. */
-  readonly knowsAllHosts: boolean;
   readonly actions: readonly TimedAction[];
   /** The time at which the page opens. */
   readonly atMs: number;
@@ -35,7 +33,6 @@ export interface PlaygroundLink {
 
 export const NEW_RUN: PlaygroundLink = {
   servers: 3,
-  knowsAllHosts: true,
   actions: [],
   atMs: 0,
   isPaused: false,
@@ -77,8 +74,8 @@ export function parseAction(source: string, servers = 3): Action {
 
 /** @returns a query, which may be too long to be read again */
 export function writePlaygroundLink(link: PlaygroundLink): string {
-  const { servers, knowsAllHosts, actions, atMs, isPaused, exercise, steps } = link;
-  const parameters = new URLSearchParams({ servers: String(servers), hosts: knowsAllHosts ? 'all' : 'one' });
+  const { servers, actions, atMs, isPaused, exercise, steps } = link;
+  const parameters = new URLSearchParams({ servers: String(servers) });
   if (exercise !== null) parameters.set('try', exercise);
   for (const step of steps) parameters.append('offer', formatAction(step));
   for (const action of actions) parameters.append('do', `${action.atMs} ${formatAction(action)}`);
@@ -97,11 +94,8 @@ export function readPlaygroundLink(query: string): PlaygroundLink {
     const [time = '', ...words] = source.split(' ');
     return { atMs: parseTime(time), ...parseAction(words.join(' '), servers) };
   };
-  // Released links lack `hosts`. Those that hold a run were recorded with one server for each shell.
-  const hosts = parameters.get('hosts') ?? (parameters.has('do') || parameters.has('at') ? 'one' : 'all');
   return {
     servers,
-    knowsAllHosts: hosts === 'all',
     actions: parameters.getAll('do').map(parseTimed),
     atMs: parseTime(parameters.get('at') ?? '0'),
     isPaused: parameters.has('paused'),

@@ -1,5 +1,4 @@
 /** Tests the Playground's shells, its exercises and its limits, and that a link repeats a run. */
-import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { PictureStep } from '#simulator/player/story/story.js';
@@ -77,7 +76,8 @@ describe('the exercises', () => {
   });
 
   test('a shell that knows only the killed server loses its lock', async () => {
-    const playground = await exercise('failover', 3000, '', { ...NEW_RUN, knowsAllHosts: false });
+    const actions = [{ ...parseAction('type w1 connect zoo1'), atMs: 0 }];
+    const playground = await exercise('failover', 3000, '', { ...NEW_RUN, actions });
     expect(lockOf(playground)).toBe('w1 is on null, and the owner is undefined');
   });
 
@@ -212,25 +212,6 @@ test('a link repeats any run, however its time was divided', async () => {
     }),
     { numRuns: 12 },
   );
-});
-
-test('a released link to a standalone server keeps its timing, which decides its races', async () => {
-  const link = readPlaygroundLink('?servers=1&do=0+type+w1+create+/a&do=500+type+w2+create+/b');
-  const playground = await Playground.open(link);
-  const call = playground.view().shells[1]?.lines.find(({ text }) => text === 'create /b')?.call as CommandCall;
-  expect(playground.packetsOf(call).map(({ atMs }) => atMs.toFixed(3))).toEqual(['0.033', '1.766']);
-});
-
-test('released links replay as they did', async () => {
-  const recorded = readFileSync(new URL('released-links.txt', import.meta.url), 'utf8');
-  const replayed: string[] = [];
-  for (const query of recorded.match(/^\?.*/gm) ?? []) {
-    replayed.push(query);
-    for (const { name, lines } of (await Playground.open(readPlaygroundLink(query))).view().shells)
-      for (const { text, call } of lines)
-        replayed.push(`${name} ${call ? `${call.prompt}${text} (until ${call.endMs} ms)` : text}`);
-  }
-  expect(`${replayed.join('\n')}\n`).toBe(recorded);
 });
 
 test('a run ends at its limit of actions, with a bounded transcript', async () => {

@@ -60,9 +60,9 @@ export interface ShellState extends MachineState, Pick<Terminal, 'prompt' | 'hos
   readonly available: readonly string[];
 }
 
-const SEED = 7;
+const STANDALONE_SEED = 7;
 /** A client picks one of its hosts at random. With this seed, w1 picks zoo1 and w2 picks zoo2, as the exercises assume. */
-const ALL_HOSTS_SEED = 9;
+const ENSEMBLE_SEED = 9;
 const WARMUP_MS = 3000;
 /** An action takes time in these steps, so that a command gets its reply even while the reader has paused the clock. */
 const STEP_MS = 50;
@@ -83,8 +83,8 @@ export class Playground {
   private startMs = 0;
 
   /** Starts the servers and the shells, and repeats the link's actions. */
-  static async open(link: Pick<PlaygroundLink, 'servers' | 'knowsAllHosts' | 'actions' | 'atMs'>): Promise<Playground> {
-    const playground = new Playground(link.servers, link.knowsAllHosts);
+  static async open(link: Pick<PlaygroundLink, 'servers' | 'actions' | 'atMs'>): Promise<Playground> {
+    const playground = new Playground(link.servers);
     await playground.start();
     for (const { atMs, ...action } of link.actions) {
       await playground.runUntil(atMs);
@@ -94,17 +94,14 @@ export class Playground {
     return playground;
   }
 
-  private constructor(servers: number, knowsAllHosts: boolean) {
+  private constructor(servers: number) {
     const server = { enforceQuota: true, extendedTypesEnabled: true };
-    const seed = knowsAllHosts && servers > 1 ? ALL_HOSTS_SEED : SEED;
+    const seed = servers > 1 ? ENSEMBLE_SEED : STANDALONE_SEED;
     this.zoo = new SimulatedEnsemble({ seed, participants: servers, isStandalone: servers === 1, server });
     const { simulation, members } = this.zoo;
     for (const member of members) member.wrapDisk = (disk) => storyDisk(disk, () => member.server);
     const addresses = serverNames(servers).map((name) => `${name}:${CLIENT_PORT}`);
-    this.terminals = SHELLS.map((name, index) => {
-      const host = knowsAllHosts ? addresses.join() : (addresses[index % servers] as string);
-      return new Terminal(simulation, name, addresses, host);
-    });
+    this.terminals = SHELLS.map((name) => new Terminal(simulation, name, addresses));
     this.clientTranscript = new Transcript(simulation, CLIENT_PORT);
     this.quorumTranscript = new QuorumTranscript(simulation, QUORUM_PORT);
     const transcripts = [this.clientTranscript, this.quorumTranscript, this.zoo.transcript];

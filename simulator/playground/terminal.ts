@@ -48,10 +48,10 @@ export class Terminal {
   private lastServer: string | null = null;
 
   /** @param servers the addresses that it can connect to */
-  constructor(simulation: Simulation, name: string, servers: readonly string[], host: string) {
+  constructor(simulation: Simulation, name: string, servers: readonly string[]) {
     this.machine = simulation.machine(name);
     this.servers = servers;
-    this.host = host;
+    this.host = servers.join();
     simulation.onEvent((event) => {
       if (event.kind === 'connect' && event.from === name) this.lastServer = event.to;
     });

@@ -2,7 +2,6 @@
 import { allHandlers } from '../../simulator/player/handlers/handler-table';
 import { bundleCompiler } from './lab-compiler';
 import { compileLibrary } from './lab-library';
-import { renameIndex } from './lab-migration';
 import { writeData } from './output';
 import { extractStepCode } from './step-code';
 import { writeStories } from './stories';
@@ -14,7 +13,6 @@ export async function writeDownloads(outDir: string): Promise<void> {
   const library = await compileLibrary();
   writeData(outDir, 'lab-library', library.shared);
   for (const [folder, modules] of library.labs) writeData(outDir, `lab-checks/${folder}`, modules);
-  writeData(outDir, 'lab-renames', renameIndex());
   writeData(outDir, 'lab-compiler', await bundleCompiler());
   // A simulated run forbids real timers, so nothing else may be in progress.
   await writeStories(outDir);

@@ -1,14 +1,14 @@
-/** Builds the download with which a browser checks the types of a lab file, and migrates it (src/lab/compiler). */
+/** Builds the download with which a browser checks the types of a lab file (src/lab/compiler). */
 import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { build } from 'rolldown';
 import { globSync } from 'tinyglobby';
 import type TS from 'typescript';
 import { isImporter, PROJECT_SOURCES, TypeRules } from '../../labs/runner/grading/type-rules';
-import { ADAPTERS } from '../../labs/runner/migration/modules';
 import { project } from '../book';
 import { readProjectFile } from '../project-file';
 import type { CompilerBundle, SourceFiles } from '../src/lab/compiler/protocol';
+import { labSources, labSpecifiers } from './lab-sources';
 
 /** The project's compiler and typings grade a class, so the site's own copies are not used. */
 const projectRequire = createRequire(join(project, 'package.json'));
@@ -54,15 +54,10 @@ export function collectSourceFiles(): SourceFiles {
 
 /** What a student's file may import, and the other files that import it. */
 function rootFiles(): string[] {
-  const { imports } = JSON.parse(readProjectFile('package.json')) as { imports: object };
-  const labSpecifiers = Object.keys(imports).filter((specifier) => !specifier.includes('*'));
   const importsLab = (path: string): boolean => {
     const text = readProjectFile(path);
     return labSpecifiers.some((specifier) => isImporter(text, specifier));
   };
-  return globSync(PROJECT_SOURCES, { cwd: project })
-    .sort()
-    .filter((path) => !/^tests|\.node\.ts$/.test(path) || importsLab(path))
-    .concat(Array.from(ADAPTERS.values()))
-    .map((path) => join(project, path));
+  const importers = globSync(PROJECT_SOURCES, { cwd: project }).filter(importsLab);
+  return [...labSources(), ...importers].sort().map((path) => join(project, path));
 }

@@ -4,10 +4,9 @@
  */
 import { join } from 'node:path';
 import { build } from 'rolldown';
-import { globSync } from 'tinyglobby';
-import { ADAPTERS, sourcePathOf } from '../../labs/runner/migration/modules';
 import { labs, project } from '../book';
 import { ENTRY_POINTS, type Modules } from '../src/lab/runtime/library';
+import { labSources } from './lab-sources';
 
 export interface Library {
   /** The modules that do not belong to one lab. */
@@ -23,7 +22,7 @@ export async function compileLibrary(): Promise<Library> {
   const entryPoints = Object.values(ENTRY_POINTS).map((name) => name.replace(/\.js$/, '.ts'));
   const { output } = await build({
     cwd: project,
-    input: [...importableModules().map(sourcePathOf), ...labFiles, ...entryPoints].map((path) => join(project, path)),
+    input: [...labSources(), ...labFiles, ...entryPoints].map((path) => join(project, path)),
     platform: 'browser',
     resolve: {
       alias: {
@@ -63,15 +62,4 @@ export async function compileLibrary(): Promise<Library> {
     shared: select((name) => !/^labs\/\d\d-/.test(name)),
     labs: new Map(labs.map(({ folder }) => [folder, select((name) => name.startsWith(`labs/${folder}/`))])),
   };
-}
-
-/** A student's file may import any of these. */
-export function importableModules(): string[] {
-  return globSync('{chapters/{[0-9]*,runtime,security},simulator}/**/*.ts', {
-    cwd: project,
-    ignore: '**/*.{node,test,d}.ts',
-  })
-    .sort()
-    .map((path) => path.replace(/^chapters\/|\.ts$/g, ''))
-    .concat(Array.from(ADAPTERS.keys()));
 }

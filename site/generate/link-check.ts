@@ -35,8 +35,6 @@ export function brokenLinks(outDir: string, baseUrl: string): string[] {
       .map(({ parentPath, name }) => relative(outDir, join(parentPath, name)).replaceAll('\\', '/')),
   );
   const hasData = (file: string): boolean => files.has(dataFile(dataNameOf(file)));
-  // A click leads to the viewer, which does not read the redirect's HTML.
-  const isRedirect = (file: string): boolean => /^(api|source)\//.test(file) && !hasData(file);
   const readPage = (file: string): Page => {
     const page = parseHtml(readFileSync(join(outDir, file), 'utf8'));
     if (!hasData(file)) return page;
@@ -48,9 +46,7 @@ export function brokenLinks(outDir: string, baseUrl: string): string[] {
     const { pathname, hash } = new URL(url, `http://site${baseUrl}${from}`);
     const path = decodeURIComponent(pathname);
     const candidates = [path, path.replace(/\/?$/, '/index.html')].filter((each) => each.startsWith(baseUrl));
-    const file = candidates
-      .map((each) => each.slice(baseUrl.length))
-      .find((each) => files.has(each) && !isRedirect(each));
+    const file = candidates.map((each) => each.slice(baseUrl.length)).find((each) => files.has(each));
     return (
       file !== undefined && (hash === '' || (pages.get(file)?.hasAnchor(decodeURIComponent(hash.slice(1))) ?? true))
     );

@@ -16,7 +16,6 @@ import { convertApiPages } from './api-html';
 import { apiMarkdown } from './api-markdown';
 import { apiSidebar, indexApiPage } from './api-navigation';
 import { htmlFile, writeData, writeFile } from './output';
-import { writeRedirects } from './redirects';
 import { fileContext, sourceFiles, sourcePages } from './source-pages';
 
 export async function writeReference(outDir: string): Promise<void> {
@@ -37,7 +36,6 @@ export async function writeReference(outDir: string): Promise<void> {
   // The development server has no built pages, and starts the viewer itself.
   if (!existsSync(htmlFile(outDir, '/api/'))) return;
   writeHtmlFiles(outDir, [...pages.keys()]);
-  writeRedirects(outDir, paths);
 }
 
 /** TypeDoc and the links to definitions share the compiler's work. */

@@ -2,7 +2,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type ts from 'typescript';
-import { ADAPTERS } from '../../labs/runner/migration/modules';
 import { apiUrl, chapterOf, chapterUrl, codeFolders, labs, labUrl, project } from '../book';
 import { chapterFiles, codePaths } from '../plugins/code-map';
 import { allLinkedFiles } from '../plugins/linked-files';
@@ -14,7 +13,7 @@ const ENTRY_POINTS = ['chapters/index.node.ts', 'chapters/client.node.ts'];
 
 /** Files and folders, relative to the project root. */
 export const sourceFiles = (): Set<string> =>
-  new Set([...ENTRY_POINTS, ...codePaths(), ...ADAPTERS.values(), ...allLinkedFiles().flatMap(withEntries)]);
+  new Set([...ENTRY_POINTS, ...codePaths(), ...allLinkedFiles().flatMap(withEntries)]);
 
 /** A linked folder brings its entries, so that its page leads somewhere. */
 const withEntries = (path: string): string[] =>

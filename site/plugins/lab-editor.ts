@@ -9,13 +9,10 @@ import { readProjectFile } from '../project-file';
 import type { LabProgram, Modules } from '../src/lab/runtime/library';
 import { CAPSTONE } from '../src/routes/steps';
 import { type ScenarioFlag, scenarioFlagOf } from './remark-simulations';
-import { namesVersion } from './renames';
 
 export interface LabData extends LabProgram {
   readonly starter: string;
   readonly reference: string;
-  /** Work that was saved with another version may use names that have changed since. */
-  readonly namesVersion: string;
   readonly taskHref: string;
   readonly chapterHref: string;
   /** The page of each of the manifest's `steps`. */
@@ -47,7 +44,6 @@ export async function labData(folder: string): Promise<LabData> {
     directories: Object.fromEntries((manifest.dataDirectories ?? []).map((name) => [name, readDirectory(name)])),
     starter: readProjectFile(join('labs', folder, 'starter', manifest.file)),
     reference: readProjectFile(join('chapters', `${labModuleOf(folder, manifest)}.ts`)),
-    namesVersion,
     taskHref: labUrl(folder),
     chapterHref: chapterUrl(folder),
     stepHrefs: folder === CAPSTONE ? zabSteps.map(({ href }) => href) : [],

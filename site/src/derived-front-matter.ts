@@ -1,5 +1,4 @@
 import { useDoc } from '@docusaurus/plugin-content-docs/client';
-import type { MovedSections } from './moved-sections';
 
 /** What front-matter.ts adds to some pages. */
 interface DerivedFrontMatter {
@@ -11,7 +10,6 @@ interface DerivedFrontMatter {
   /** Whether the page is optional reading after that step, and no step itself. */
   readonly isAfterStep?: boolean;
   readonly endsEvening?: boolean;
-  readonly movedSections?: MovedSections;
 }
 
 export const useDerivedFrontMatter = (): DerivedFrontMatter => useDoc().frontMatter as DerivedFrontMatter;

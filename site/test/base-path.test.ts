@@ -28,22 +28,3 @@ test.each([
   expect(urls.length).toBeGreaterThan(0);
   expect(urls.filter(({ url }) => !url.startsWith(TEST_BASE_URL))).toEqual([]);
 });
-
-test.each([
-  ['api/18-follower/learner-chain', 'api/18-follower/learner-request-chain'],
-  ['api/18-follower/learner-commit-processor', 'api/18-follower/learner-request-chain'],
-  [
-    'source/chapters/12-request-processors/server-state.ts',
-    'source/chapters/12-request-processors/operations/replica-state.ts',
-  ],
-  [
-    'source/chapters/simulator/cluster/server/server-fault-run.ts',
-    'source/simulator/cluster/ensemble/ensemble-fault-run.ts',
-  ],
-  ['api/21-distributed-lock/support/state-node', 'api/21-distributed-lock/support/container-warning'],
-  ['source/chapters/simulator/world/timeline.ts', 'source/simulator/world/timeline.ts'],
-  ['source/chapters/17-leader/scenarios/quorum-write.ts', 'source/simulator/scenarios/17-leader/quorum-write.ts'],
-  ['source/chapters/32-storage/crash-points.test.ts', 'source/tests/chapters/32-storage/crash-points.test.ts'],
-])('the released page %s redirects within the base path', (from, to) => {
-  expect(readFileSync(join(testBuildDirectory, from, 'index.html'), 'utf8')).toContain(`url=${TEST_BASE_URL}${to}/"`);
-});

@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { readReleasedAnswers } from '../../labs/runner/migration/released-answers.node.js';
 import { findLab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
 import { readRightAnswers, readStepAnswers, readWrongAnswers } from '../../labs/runner/verify/known-answers.node.js';
 import { accessibilityProblems, describeSite, NARROW, pageReady } from './browser.js';
@@ -279,29 +278,20 @@ describeSite('a lab in the browser', (site) => {
     });
   });
 
-  test('work that an earlier release saved is migrated with the compiler that checks the types', async () => {
-    const zab = findLab(labs, '29');
-    const answer = readReleasedAnswers(zab).find(({ release }) => release === '2a7d9085')?.text;
-    const released = `import '#29-zab/compat/untyped-packets.js';\n${answer}`;
+  test('work that an earlier release saved opens whole, and its original outlasts an edit', async () => {
+    const work = { source: '// migrated\n', namesVersion: '0123456789ab', original: '// mine\n', hints: { '29.1': 1 } };
     await site.visit('/labs/29-zab/editor/', {}, async (page) => {
-      const downloads = new Set<string>();
-      page.on('request', (request) => request.url().includes('/data/') && downloads.add(request.url()));
-      await page.evaluate(
-        (work) => localStorage.setItem('zoowalk.lab.29-zab', work),
-        JSON.stringify({ source: released, hints: { '29.1': 1 } }),
-      );
+      await page.evaluate((stored) => localStorage.setItem('zoowalk.lab.29-zab', stored), JSON.stringify(work));
       await page.reload();
-      await page.locator('.cm-content').waitFor();
-
+      await page.locator('.cm-content').press('x');
       await page.reload();
-      expect(await runChecks(page)).toMatch(/^All \d+ checks pass\.$/);
-      expect(downloads.size, "the rename tables, the compiler, the grader and the lab's checks").toBe(4);
+      await page.locator('.cm-content').getByText('x// migrated').waitFor();
       expect(await page.locator('[data-gap="29.1"] ol > li').count()).toBe(1);
       const [download] = await Promise.all([
         page.waitForEvent('download'),
         button(page, 'Download the original').click(),
       ]);
-      expect(readFileSync(await download.path(), 'utf8')).toBe(released);
+      expect(readFileSync(await download.path(), 'utf8')).toBe(work.original);
     });
   });
 

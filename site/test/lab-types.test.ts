@@ -2,6 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import ts from 'typescript';
 import { afterAll, describe, expect, test } from 'vitest';
+import { LAB_LIBRARY } from '../../labs/runner/grading/import-rule.js';
 import { checkTypes } from '../../labs/runner/grading/types-layer.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, readText } from '../../labs/runner/project.node.js';
 import { collectSourceFiles } from '../generate/lab-compiler.js';
@@ -36,7 +37,7 @@ describe('the verdict is that of the command line', () => {
     ['a global of browsers', '11', append('postMessage(1);'), 'Cannot find name'],
     ['an import without its extension', '11', append("import '#runtime/fifo';"), 'forbidden import'],
     ['an unused import of Node.js', '11', append("import type { Stats } from 'node:fs';"), 'forbidden import'],
-    ['a missing module', '11', append("import { x } from '#runtime/none.js';"), 'Cannot find module'],
+    ['a missing name', '11', append("import { x } from '#runtime/fifo.js';"), 'no exported member'],
     ['an empty file', '11', () => '', 'is missing exports'],
     ['an export that a chapter needs', '11', rename('export class', 'class'), 'is missing exports'],
     [
@@ -48,12 +49,7 @@ describe('the verdict is that of the command line', () => {
     ['an export that the checks need', '14', rename('export function hasGroupQ', 'function hasGroupQ'), 'is missing'],
     ['an unused name', '11', append('const unused = 1;'), null],
     ["Node's Buffer", '11', append('const x: Buffer<ArrayBuffer> = Buffer.alloc(8); x.readBigInt64BE();'), null],
-    [
-      'a type from the commands',
-      '11',
-      append("import type {} from '#commands/server/ensemble/member-roles.js';"),
-      null,
-    ],
+    ['the whole lab library', '11', append(LAB_LIBRARY.map((name) => `import {} from '${name}';`).join('\n')), null],
   ])('%s', (_, number, edit, expected) => {
     const lab = findLab(labs, number);
     const text = edit(referenceOf(lab));

@@ -9,13 +9,7 @@ import { writeData, writeFile } from '../generate/output.js';
 function brokenLinksIn(html: string, apiHtml: string = '', sourceHref: string = '/'): string[] {
   const outDir = mkdtempSync(join(tmpdir(), 'zoowalk-links-'));
   onTestFinished(() => rmSync(outDir, { recursive: true }));
-  for (const file of [
-    'index.html',
-    'assets/api.ts',
-    'api/a/index.html',
-    'api/moved/index.html',
-    'source/a.ts/index.html',
-  ])
+  for (const file of ['index.html', 'assets/api.ts', 'api/a/index.html', 'source/a.ts/index.html'])
     writeFile(join(outDir, file), '');
   writeFile(join(outDir, 'lab/index.html'), `<h1 id=top>${html}`);
   writeData(outDir, 'api/a', { kind: 'api', html: `<h2 id="name">${apiHtml}`, related: [] });
@@ -29,7 +23,7 @@ test.each([
 ])('%s resolves', (url) => expect(brokenLinksIn(`<a href="${url}">`)).toEqual([]));
 
 test.each([
-  ...['/base/assets/api.ts/', '/base/assets/', '/lab/', 'api.ts', '/base/api/moved/'],
+  ...['/base/assets/api.ts/', '/base/assets/', '/lab/', 'api.ts'],
   ...['#bottom', '/base/#top', '/base/api/a/#top', '/base/source/a.ts/#L3'],
 ])('%s is broken', (url) => {
   for (const html of [`<a class=x href="${url}">`, `<img src=${url} alt>`]) {

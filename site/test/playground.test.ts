@@ -157,7 +157,7 @@ describeSite('the Playground', (site) => {
   });
 
   test('keeps the time in its address while the clock runs', async () => {
-    await site.visit('/playground/?servers=1&hosts=all&do=0+type+w1+create+-e+/a&do=100+kill+w1', {}, async (page) => {
+    await site.visit('/playground/?servers=1&do=0+type+w1+create+-e+/a&do=100+kill+w1', {}, async (page) => {
       await button(page, 'Skip 10 s').dblclick();
       await page.waitForURL((url) => Number(url.searchParams.get('at')) > 20_000);
       await page.reload();
@@ -206,21 +206,25 @@ describeSite('the Playground', (site) => {
   });
 
   test("leads a shell whose only server is dead to a new session, and links an exercise's lesson", async () => {
-    await site.visit('/playground/?do=0+kill+zoo1&at=20000', { viewport: PHONE }, async (page) => {
-      await page.getByPlaceholder('Type connect zoo2,zoo3').waitFor();
-      await type(page, 'w1', 'connect zoo2,zoo3');
-      await page.getByRole('heading', { name: /^w1 on zoo[23]$/ }).waitFor();
-      for (const { title, steps, section } of exercises.values()) {
-        await page.getByRole('link', { name: title }).click();
-        for (const [index] of steps.entries()) {
-          await page.getByText(`Step ${index + 1} of ${steps.length}.`).waitFor();
-          await button(page, 'Do it').click();
+    await site.visit(
+      '/playground/?do=0+type+w1+connect+zoo1&do=1000+kill+zoo1&at=20000',
+      { viewport: PHONE },
+      async (page) => {
+        await page.getByPlaceholder('Type connect zoo2,zoo3').waitFor();
+        await type(page, 'w1', 'connect zoo2,zoo3');
+        await page.getByRole('heading', { name: /^w1 on zoo[23]$/ }).waitFor();
+        for (const { title, steps, section } of exercises.values()) {
+          await page.getByRole('link', { name: title }).click();
+          for (const [index] of steps.entries()) {
+            await page.getByText(`Step ${index + 1} of ${steps.length}.`).waitFor();
+            await button(page, 'Do it').click();
+          }
+          await page.getByRole('link', { name: section.title }).click();
+          expect(await page.locator(`[id="${section.path.split('#')[1]}"]`).textContent()).toContain(section.title);
+          await page.goBack();
         }
-        await page.getByRole('link', { name: section.title }).click();
-        expect(await page.locator(`[id="${section.path.split('#')[1]}"]`).textContent()).toContain(section.title);
-        await page.goBack();
-      }
-    });
+      },
+    );
   });
 
   test('says that a link is not valid, and starts a new run', async () => {
@@ -230,8 +234,8 @@ describeSite('the Playground', (site) => {
     });
   });
 
-  test('opens a released link, and announces no answer after its commands', async () => {
-    const actions = '[[1,{"kind":"operation","client":"w1","line":"set /payout batch=8 0"}]]';
+  test('opens a link with a command, and announces no answer after it', async () => {
+    const actions = '[[1,{"kind":"operation","client":"w1","line":"set -v 0 /payout batch=8"}]]';
     await site.visit(`/playground/?run=three-servers&seed=7&story=99&actions=${actions}`, {}, async (page) => {
       await page.getByText('> set -v 0 /payout batch=8').waitFor();
       expect(await page.locator('[data-caption]').textContent()).toMatch(/^\s*zoo3 leads/);

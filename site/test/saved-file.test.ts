@@ -4,7 +4,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import type { LabData } from '../plugins/lab-editor.js';
 import { SavedFile } from '../src/lab/saved-file.js';
 
-const LAB = { folder: '15', starter: '', namesVersion: '1' } as LabData;
+const LAB = { folder: '15', starter: '' } as LabData;
 const KEY = 'zoowalk.lab.15';
 
 afterEach(() => void vi.unstubAllGlobals());
@@ -34,7 +34,7 @@ function openTabs(initial: string | null = null) {
       enter,
       type(text: string) {
         enter();
-        file.edit({ text: file.state.text + text });
+        file.edit(file.state.text + text);
       },
       receive(count = inbox.length) {
         enter();
@@ -100,7 +100,7 @@ test.each(['a', 'b'])('the choice of text %s in one tab ends the conflict in bot
 test('a tab that has missed an event does not write over the text', () => {
   const { storage, tabs } = openTabs();
   vi.stubGlobal('localStorage', { getItem: () => '{"source":"theirs"}', setItem: () => storage.writeCount++ });
-  tabs[0].file.edit({ text: 'mine' });
+  tabs[0].file.edit('mine');
   expect([tabs[0].file.state.rival, storage.writeCount]).toEqual(['theirs', 0]);
 });
 

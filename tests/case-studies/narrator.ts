@@ -1,8 +1,8 @@
 /** Formats the story of a run for a terminal with 80 columns. */
+import { wrap } from '#runtime/fit-text.js';
 import { formatTable } from '#runtime/table.js';
 
 const WIDTH = 80;
-const LINE = new RegExp(String.raw`\S.{0,${WIDTH - 1}}(?=\s|$)|\S+`, 'g');
 
 export class Narrator {
   /** Called where the reader may want to look at the running programs. */
@@ -19,7 +19,7 @@ export class Narrator {
   }
 
   paragraph(...sentences: readonly string[]): void {
-    this.print(`\n${sentences.join(' ').match(LINE)?.join('\n')}`);
+    this.print(`\n${wrap(sentences.join(' '), WIDTH, false).join('\n')}`);
   }
 
   /** @param rows the first is the header */

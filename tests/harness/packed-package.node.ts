@@ -39,7 +39,14 @@ export async function installPacked(scratch: string): Promise<PackedPackage> {
   const consumer = join(scratch, 'consumer');
   mkdirSync(consumer);
   writeFileSync(join(consumer, 'package.json'), '{ "private": true }\n');
-  const install = ['install', '--offline', '--no-audit', '--no-fund', join(scratch, tarball.filename)];
+  const install = [
+    'install',
+    '--offline',
+    '--no-audit',
+    '--no-fund',
+    '--loglevel=warn',
+    join(scratch, tarball.filename),
+  ];
   return {
     stage,
     files: tarball.files.map((file) => file.path),

@@ -1,6 +1,6 @@
 /** Platform differences that tests must handle on macOS and Windows. */
 import { mkdtempSync, realpathSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 
@@ -12,6 +12,11 @@ export const isWindows: boolean = process.platform === 'win32';
 
 /** For a test that fails because Wine differs from Windows. Give the difference as the reason for skipping it. */
 export const isWine: boolean = isWindows && 'WINECONFIGDIR' in process.env;
+
+/** A container often lacks `::1`, although a server in it can listen on `::`. */
+export const hasIpv6: boolean = Object.values(networkInterfaces())
+  .flat()
+  .some((each) => each?.address === '::1');
 
 /** The exit status of a server that was sent SIGINT or SIGTERM. */
 export const exitStatusAfter = (signal: NodeJS.Signals): { exitCode: number | null; signal: NodeJS.Signals | null } =>

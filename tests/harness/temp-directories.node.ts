@@ -16,6 +16,13 @@ export function testDirectory(prefix = 'zoowalk-'): string {
   return directory;
 }
 
+/** Works in `directory` until the test ends. For a path in a JVM flag or a shell command, which a space would split. */
+export function enterDirectory(directory: string = testDirectory()): void {
+  const previous = process.cwd();
+  process.chdir(directory);
+  onTestFinished(() => process.chdir(previous));
+}
+
 /** Creates a directory for all tests of the current file or `describe`. */
 export function suiteDirectory(): string {
   const directory = createTempDirectory();

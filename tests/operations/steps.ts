@@ -1,4 +1,5 @@
 /** The notation for a sequence of operator actions, such as `start:1,2,3 write:100 restart:leader check`. */
+import { wrap } from '#runtime/fit-text.js';
 
 export const VOTERS: readonly number[] = [1, 2, 3];
 export const OBSERVER = 4;
@@ -71,7 +72,7 @@ export function formatSteps(steps: readonly Step[]): string {
 export function describeSteps(): string {
   const lines = STEP_NAMES.map((name) => {
     const [argument, summary] = STEPS[name];
-    const wrapped = summary.replace(/^(?=.{59})(.{1,58}) /, `$1\n${' '.repeat(22)}`);
+    const wrapped = wrap(summary, 58).join(`\n${' '.repeat(22)}`);
     return `  ${formatSteps([{ name, argument }]).padEnd(20)}${wrapped}`;
   });
   return lines.join('\n');

@@ -75,13 +75,15 @@ function formatZoowalk({ symbol, path, stack, values }: ZoowalkStep, line: numbe
   ];
 }
 
+const NBSP = '\u00a0';
+
 /** Breaks lines only between values. */
 function formatValues(values: Values, theme: Theme): string[] {
   const pairs = Object.entries(values).map(([label, value]) =>
-    `${label} = ${value === '' ? '""' : value}`.replaceAll(' ', '\0'),
+    `${label} = ${value === '' ? '""' : value}`.replaceAll(' ', NBSP),
   );
   if (pairs.length === 0) return [];
-  return wrap(pairs.join(', '), columnWidth(theme)).map((line) => theme.warn(line.replaceAll('\0', ' ')));
+  return wrap(pairs.join(', '), columnWidth(theme)).map((line) => theme.warn(line.replaceAll(NBSP, ' ')));
 }
 
 function formatSource(frame: JavaFrame, { theme, contextLines, readJavaSource }: FormatOptions): string[] {

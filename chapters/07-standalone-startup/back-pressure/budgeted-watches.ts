@@ -2,8 +2,8 @@
  * Zoowalk only: the server's watches as the `MemoryBudget` needs them. A watch shares the copy of its path that another
  * watch or the tree has. Sizes are estimates for V8 on 64 bits.
  *
- * A learner's watch manager may lack `budgetedPathsOf`, or use a plain `Set`. Only its watched paths are counted then. It
- * may also have members of any name, so the subclasses have only `#` fields.
+ * A learner's watch manager may use a plain `Set`, and only its watched paths are counted then. It may also have members
+ * of any name, so the subclasses have only `#` fields.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { PathSet } from '#01-data-model/memory/path-set.js';
@@ -32,14 +32,14 @@ export class BudgetedWatches extends TreeWatches {
   }
 
   bytesOf(watcher: Watcher): number {
-    return bytesIn(pathsOf(this.data, watcher)) + bytesIn(pathsOf(this.children, watcher));
+    return bytesIn(this.data.budgetedPathsOf(watcher)) + bytesIn(this.children.budgetedPathsOf(watcher));
   }
 
   /** `removeWatcher`, in steps. It gets the last slice, which for most watchers is the only one. */
   *removeInSlices(watcher: Watcher): Generator<void> {
     let count = 0;
     for (const manager of [this.data, this.children]) {
-      const paths = pathsOf(manager, watcher) ?? new Set();
+      const paths = manager.budgetedPathsOf(watcher) ?? new Set();
       for (const path of paths) {
         if (paths.size <= SLICE_WATCHES) break;
         manager.remove(path, watcher);
@@ -71,7 +71,7 @@ class BudgetedManager extends WatchManager {
     const treePath = path && this.#tree.get(path)?.path;
     super.add(keyIn(this.entries(), path) ?? treePath ?? path, watcher, mode);
     // Only a one-shot watch ends with its znode.
-    const paths = treePath === undefined || mode !== WatchMode.standard ? pathsOf(this, watcher) : undefined;
+    const paths = treePath === undefined || mode !== WatchMode.standard ? this.budgetedPathsOf(watcher) : undefined;
     if (paths instanceof PathSet) paths.countBytes(path);
     if (++this.#addedCount % SLICE_WATCHES === 0) this.#onGrowth(watcher);
   }
@@ -82,11 +82,3 @@ const keyIn = (table: object, path: string): string | undefined =>
 
 const bytesIn = (paths: ReadonlySet<string> | undefined): number =>
   paths instanceof PathSet ? WATCH_BYTES * paths.size + paths.sizeBytes : 0;
-
-interface ReverseIndex {
-  readonly isEmpty: boolean;
-  budgetedPathsOf?(watcher: Watcher): ReadonlySet<string> | undefined;
-}
-
-const pathsOf = (manager: ReverseIndex, watcher: Watcher): ReadonlySet<string> | undefined =>
-  manager.budgetedPathsOf?.(watcher);

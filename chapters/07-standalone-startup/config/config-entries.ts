@@ -12,12 +12,14 @@
  * only in Zoowalk, so an invalid value there is always an error.
  */
 
-import { Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { Properties, type PropertyNode } from 'properties-file/parser';
 import {
   type ConfigEntry,
   ConfigError,
   invalidValueError,
+  nulCharacterError,
   quoteValue,
 } from '#07-standalone-startup/config/config-entry.js';
 import { isZooKeeperProperty, type JvmProperties } from '#07-standalone-startup/config/jvm-flags.js';
@@ -41,20 +43,13 @@ export interface ConfigFile {
 }
 
 /**
- * Decodes a properties file as ISO 8859-1, as Java does; other characters are escaped as `\uXXXX`. Also accepts UTF-16
- * and UTF-8 with a byte order mark, which some editors write and which Apache's server would misread.
+ * Decodes a properties file as ISO 8859-1, as Java does, unless a byte order mark declares another encoding.
+ * `TextDecoder`'s "latin1" is Windows-1252, with which a path could name another directory than on Apache's server.
  */
 export function decodeConfigFile(bytes: Buffer): string {
-  const start = bytes.toString('latin1', 0, 2);
-  let text: string;
-  if (start === '\xff\xfe' || start[1] === '\0') text = bytes.toString('utf16le');
-  else if (start === '\xfe\xff' || start[0] === '\0') text = swapBytes(bytes).toString('utf16le');
-  else text = bytes.toString(start === '\xef\xbb' ? 'utf8' : 'latin1');
-  return text.replace(/^\ufeff/, '');
+  const declared = getBOMEncoding(bytes);
+  return declared === null ? bytes.toString('latin1') : new TextDecoder(declared).decode(bytes);
 }
-
-/** Ignores a trailing odd byte. */
-const swapBytes = (bytes: Buffer): Buffer => Buffer.from(bytes.subarray(0, bytes.length & ~1)).swap16();
 
 /** The configured entries, by key. */
 export interface ConfigEntries {
@@ -151,11 +146,13 @@ export function parseConfigFile(file: ConfigFile): Map<string, ConfigEntry> {
   const entries = new Map<string, ConfigEntry>();
   for (const { key: text, value, startingLineNumber } of parseProperties(file)) {
     const key = text.trim();
-    entries.set(key, {
-      key,
-      value: value.trim(),
-      label: `${file.name}, line ${startingLineNumber}: ${printable(key)}`,
-    });
+    const line = `${file.name}, line ${startingLineNumber}`;
+    if (key.includes('\0')) throw nulCharacterError(line);
+    const label = `${line}: ${printable(key)}`;
+    if (value.includes('\ufffd')) {
+      throw new ConfigError(`${label} has bytes that are invalid in the encoding of the file; type the value again`);
+    }
+    entries.set(key, { key, value: value.trim(), label });
   }
   return entries;
 }

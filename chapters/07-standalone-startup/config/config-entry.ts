@@ -19,6 +19,14 @@ export function invalidValueError(entry: ConfigEntry, allowed: string): ConfigEr
   return new ConfigError(`${entry.label} is ${quoteValue(entry.value)}, but must be ${allowed}`);
 }
 
+/** @param place a file, or a line of one */
+export function nulCharacterError(place: string): ConfigError {
+  return new ConfigError(
+    `${place} has a NUL character, as UTF-16 does if it has no byte order mark or was appended by PowerShell's >>; ` +
+      'write it again in an editor',
+  );
+}
+
 const MAX_QUOTED_LENGTH = 80;
 
 /** Quotes a value for an error message, truncated and with control characters escaped. */

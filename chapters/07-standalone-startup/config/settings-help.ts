@@ -2,6 +2,9 @@
 
 import { settings } from '#07-standalone-startup/config/server-settings.js';
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
+import { wrap } from '#runtime/fit-text.js';
+
+const WIDTH = 80;
 
 const INTRODUCTION = `Each key is shown with its default. Set it in zoo.cfg (snapCount=1000) or on the
 command line (-DsnapCount=1000), which overrides the file. As in Apache
@@ -26,19 +29,5 @@ function formatSetting({
 }: SettingSpec<unknown>): string {
   const name = `${key ?? `-D${property}`}${isMultiValued ? '.N' : ''}`;
   const title = defaultValue === null ? `${name}  (required)` : `${name}=${defaultValue}`;
-  return `${title}\n${wrapAndIndent(doc)}${wrapAndIndent(`Allowed: ${type.allowed}.`)}`;
-}
-
-const WIDTH = 80;
-const INDENT = '    ';
-
-/** Word-wraps text for an 80-column terminal. */
-function wrapAndIndent(text: string): string {
-  const lines = [''];
-  for (const word of text.split(' ')) {
-    const line = lines.at(-1) ?? '';
-    if (INDENT.length + line.length + 1 + word.length > WIDTH) lines.push(word);
-    else lines[lines.length - 1] = line === '' ? word : `${line} ${word}`;
-  }
-  return lines.map((line) => `${INDENT}${line}\n`).join('');
+  return [title, ...wrap(`    ${doc}\n    Allowed: ${type.allowed}.`, WIDTH, false), ''].join('\n');
 }

@@ -255,22 +255,40 @@ describe("an invalid value that Apache's server tolerates", () => {
   });
 });
 
-describe('decodeConfigFile', () => {
-  const text = 'dataDir=/d\u00e4ta\n';
-  const utf16 = Buffer.from(text, 'utf16le');
+describe('the encoding of zoo.cfg', () => {
+  const text = 'dataDir=/däta\r\n# für uns\r\nclientPort=2181\r\n';
+  const utf8Mark = Buffer.from('\ufeff');
+  const utf16 = (content: string): Buffer => Buffer.from(content, 'utf16le');
+
   test.each([
     ['ISO 8859-1', Buffer.from(text, 'latin1')],
     ['UTF-8 with a byte order mark', Buffer.from(`\ufeff${text}`)],
-    ['UTF-16 with a byte order mark', Buffer.from(`\ufeff${text}`, 'utf16le')],
-    ['big-endian UTF-16 with a byte order mark', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
-    ['UTF-16 without a byte order mark', utf16],
-    ['big-endian UTF-16 without a byte order mark', Buffer.from(utf16).swap16()],
-    ['UTF-16 with a trailing odd byte', Buffer.concat([Buffer.from(utf16).swap16(), Buffer.of(0)])],
-  ])('decodes %s', (_, bytes) => {
-    expect(decodeConfigFile(bytes)).toBe(text);
+    ['UTF-16 with a byte order mark', utf16(`\ufeff${text}`)],
+    ['big-endian UTF-16 with a byte order mark', utf16(`\ufeff${text}`).swap16()],
+    ['UTF-8 with a Latin-1 comment', Buffer.concat([utf8Mark, Buffer.from(text), Buffer.from('# für', 'latin1')])],
+  ])('may be %s', (_, bytes) => {
+    expect(read(decodeConfigFile(bytes))).toMatchObject({ config: { dataDir: '/däta' }, warnings: [] });
   });
 
-  test('decodes an empty file', () => {
+  test("is ISO 8859-1 and not Windows-1252, so that a path names the same directory as on Apache's server", () => {
+    expect(decodeConfigFile(Buffer.from('/Ärger'))).toBe('/\xc3\x84rger');
+  });
+
+  test.each([
+    ['UTF-16 without a byte order mark', utf16(text), 1],
+    ['big-endian UTF-16 without a byte order mark', utf16(text).swap16(), 1],
+    ["a line from PowerShell's >>", Buffer.concat([Buffer.from(BASE), utf16('tickTime=500\r\n')]), 3],
+  ])('%s is refused', (_, bytes, line) => {
+    expect(errorOf(decodeConfigFile(bytes))).toContain(`zoo.cfg, line ${line} has a NUL character, as UTF-16`);
+  });
+
+  test('a value that contradicts the byte order mark is refused', () => {
+    expect(errorOf(decodeConfigFile(Buffer.concat([utf8Mark, Buffer.from(text, 'latin1')])))).toContain(
+      'zoo.cfg, line 1: dataDir has bytes that are invalid in the encoding',
+    );
+  });
+
+  test('an empty file has no text', () => {
     expect(decodeConfigFile(Buffer.alloc(0))).toBe('');
   });
 });

@@ -272,6 +272,11 @@ describe('the myid file', () => {
     proves('CF-08');
   });
 
+  test.each(['utf8', 'utf16le'] as const)('may be %s with a byte order mark', (encoding) => {
+    const bytes = Buffer.from('\ufeff2\r\n', encoding);
+    expect(peerOf(ENSEMBLE, { '/data/myid': bytes.toString('latin1') }).myId).toBe(2n);
+  });
+
   test('must match a server line', () => {
     expect(myId({ '/data/myid': '4\n' })).toBe(
       '/data/myid, line 1 is "4", but zoo.cfg has no server.4; it has server.1, server.2, server.3',

@@ -1,5 +1,6 @@
 /** Reads a server's ID from the first line of the `myid` file in its data directory. */
 import type { Disk } from '#00-introduction/world.js';
+import { decodeConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError, quoteValue } from '#07-standalone-startup/config/config-entry.js';
 import type { ServerList } from '#08-cluster-startup/config/server-list.js';
 import { parseServerId, SERVER_ID_FORMAT } from '#14-leader-election/quorum-config.js';
@@ -23,7 +24,7 @@ export function readMyId(disk: Disk, dataDir: string, { quorum, source }: Server
 
 function readText(disk: Disk, path: string): string {
   try {
-    return disk.readFile(path).toString('latin1');
+    return decodeConfigFile(disk.readFile(path));
   } catch (error) {
     if (!isMissingFile(error)) throw error;
     throw new ConfigError(`${path} is missing: create it with this server's ID, such as 1 for server.1`);

@@ -113,8 +113,8 @@ steps:
         - { at: 1796 writeBoolean, lines: 3, note: 'The answer goes back in the same REVALIDATE packet.' }
       folds: [{ at: 1771 bis, lines: 7 }]
     ours:
-      file: 17-leader/leader-zookeeper-server.ts
-      at: LeaderZooKeeperServer.revalidateSession
+      file: 17-leader/requests/leader-sessions.ts
+      at: LeaderSessions.revalidateSession
       calls: moveSession
       show: { session: sessionId, owner: learnerId }
       marks:

@@ -80,13 +80,6 @@ export type OpResult = ResultOfOp[Op['op']];
 /** The results of a `multi`: a tuple with the matching result type for each step. */
 export type OpResults<S extends readonly Op[]> = { -readonly [I in keyof S]: ResultOfOp[S[I]['op']] };
 
-/** @deprecated Use `Op`. */
-export type Step = Op;
-/** @deprecated Use `OpResult`. */
-export type StepResult = OpResult;
-/** @deprecated Use `OpResults`. */
-export type StepResults<S extends readonly Op[]> = OpResults<S>;
-
 /** Whether all steps are reads, which are sent with the multiRead opcode. */
 export function isMultiRead(steps: readonly Op[]): boolean {
   return steps.length > 0 && steps.every(isRead);

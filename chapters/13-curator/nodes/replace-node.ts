@@ -6,7 +6,7 @@
  */
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 
@@ -17,14 +17,14 @@ const MAX_VERSION_STEPS = 16;
 export async function replaceNode(
   session: ZooKeeper,
   { version }: Stat,
-  create: Extract<Step, { op: 'create' }>,
+  create: Extract<Op, { op: 'create' }>,
   signal: AbortSignal,
 ): Promise<void> {
   const { path, data = null } = create;
-  const remove: Step = { op: 'delete', path, version };
+  const remove: Op = { op: 'delete', path, version };
   if (version < MAX_VERSION_STEPS) {
     // Only the last step carries the data, which may be close to the size limit of a request.
-    const advance = Array.from({ length: version }, (): Step => ({ op: 'setData', path, data: '' }));
+    const advance = Array.from({ length: version }, (): Op => ({ op: 'setData', path, data: '' }));
     try {
       await session.multi([remove, { ...create, data: '' }, ...advance, { op: 'setData', path, data }], { signal });
       return;

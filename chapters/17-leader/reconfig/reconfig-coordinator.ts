@@ -13,7 +13,7 @@ import type { Buffer } from 'node:buffer';
 import type { DiskError } from '#00-introduction/world.js';
 import type { ReconfigRequest } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
-import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import type { Zxid } from '#06-network-protocol/ids.js';
 import type { NextConfiguration } from '#12-request-processors/operations/replica-state.js';
 import type { PrimaryChainDependencies } from '#12-request-processors/primary-chain.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
@@ -35,12 +35,18 @@ export class ReconfigCoordinator {
   readonly chainHooks: Pick<PrimaryChainDependencies, 'reconfigure' | 'beforePrep'>;
   private readonly member: EnsembleMember;
   private readonly learners: Learners;
-  /** Each connected server's highest ACK. `Proposals` has its own table, which an answer to lab 17 may replace. */
-  private readonly ackedZxids = new Map<ServerId, Zxid>();
+  /** Each connected server's highest ACK. */
+  private readonly ackedZxids: () => ReadonlyMap<ServerId, Zxid>;
 
-  constructor(member: EnsembleMember, learners: Learners, onFailure: (error: unknown) => void) {
+  constructor(
+    member: EnsembleMember,
+    learners: Learners,
+    ackedZxids: () => ReadonlyMap<ServerId, Zxid>,
+    onFailure: (error: unknown) => void,
+  ) {
     this.member = member;
     this.learners = learners;
+    this.ackedZxids = ackedZxids;
     this.chainHooks = {
       reconfigure: (request, zxid) => this.prepare(request, zxid, this.gate?.diskError),
       beforePrep: (prep) => {
@@ -88,15 +94,6 @@ export class ReconfigCoordinator {
     world.log.info(`proposed a new configuration:\n${configuration.toText()}`);
   }
 
-  /** Call this before the ACK can commit anything. */
-  onAck(id: ServerId, ackedZxid: Zxid): void {
-    if (ackedZxid > (this.ackedZxids.get(id) ?? NO_ZXID)) this.ackedZxids.set(id, ackedZxid);
-  }
-
-  removeLearner(id: ServerId): void {
-    this.ackedZxids.delete(id);
-  }
-
   /** @returns the packet to broadcast: the same one, unless it is the COMMIT or INFORM of the pending reconfiguration */
   withActivation(encoded: Buffer): Buffer {
     const { proposed } = this.member.membership;
@@ -127,7 +124,7 @@ export class ReconfigCoordinator {
   /** Only a follower that has logged the reconfiguration can succeed this server. */
   private designatedLeader({ version }: QuorumVerifier): ServerId {
     const { id, membership } = this.member;
-    const successors = [...this.ackedZxids].filter(([follower, acked]) => follower !== id && acked >= version);
+    const successors = [...this.ackedZxids()].filter(([follower, acked]) => follower !== id && acked >= version);
     return membership.designatedLeader(id, new Map(successors));
   }
 }

@@ -8,7 +8,7 @@
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
-import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
@@ -95,7 +95,7 @@ export class QueueProducer {
       const stat = await this.waitForCapacity(session, signal);
       signal.throwIfAborted();
       this.batch = this.nextBatch(this.capacityOf(stat));
-      const steps: Step[] = this.batch.map(({ entry }) => ({
+      const steps: Op[] = this.batch.map(({ entry }) => ({
         op: 'create',
         ...entry,
         mode: CreateMode.persistentSequential,

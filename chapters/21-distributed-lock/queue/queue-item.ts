@@ -3,7 +3,7 @@ import type { Buffer } from 'node:buffer';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { InvalidArgumentError, OperationError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
-import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CreatedNode } from '#13-curator/protected-create.js';
@@ -72,7 +72,7 @@ export class QueueItem extends HeldLock {
       const failed = { operation: 'done', path: nodes[0].path, ...deletion };
       throw new OperationError(ErrorCode.NoNode, failed, `another client deleted the ${hasEntry ? 'claim' : 'item'}`);
     }
-    const steps = nodes.map(({ path }): Step => ({ op: 'delete', path }));
+    const steps = nodes.map(({ path }): Op => ({ op: 'delete', path }));
     await trackWrite([deletion, writeStatus], () => session.multi(steps, { signal }));
   }
 }

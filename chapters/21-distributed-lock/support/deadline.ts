@@ -5,10 +5,10 @@
  * Invariant: an operation continues past its deadline only while the server keeps replying.
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { OperationError } from '#10-client-cnxn/client-errors.js';
+import { isTransientError, OperationError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { isTransientError, sleep } from '#13-curator/retry.js';
+import { sleep } from '#13-curator/retry.js';
 import { runWithLimits, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
 
 const PROBE_INTERVAL_MS = 100;

@@ -5,7 +5,7 @@
  * requests. A watch that is set before the member registers therefore counts its creations.
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
@@ -43,7 +43,7 @@ export class ReadyNode {
    */
   async create(isLeftOver: boolean, signal: AbortSignal): Promise<void> {
     const { session, path } = this;
-    const replacement: Step[] = [
+    const replacement: Op[] = [
       { op: 'delete', path },
       { op: 'create', path },
     ];

@@ -11,7 +11,7 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { MultiException, OperationError } from '#10-client-cnxn/client-errors.js';
-import type { Step } from '#10-client-cnxn/requests/multi-steps.js';
+import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import { withSessionRenewal } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { randomUuid } from '#13-curator/protected-create.js';
@@ -39,7 +39,7 @@ const cleanedRecipes = new WeakSet<Recipe>();
  */
 export async function writeOnce(
   recipe: Recipe,
-  steps: readonly Step[],
+  steps: readonly Op[],
   writeStatuses: readonly WriteStatus[],
   signal: AbortSignal,
 ): Promise<void> {
@@ -47,7 +47,7 @@ export async function writeOnce(
   const { clock, random } = client.world;
   const isRenewing = client.willRenew;
   const path = makePath(recipe.path, `_c_${randomUuid(random)}`);
-  const marker: Step = { op: 'create', path, mode: isRenewing ? CreateMode.persistent : CreateMode.ephemeral };
+  const marker: Op = { op: 'create', path, mode: isRenewing ? CreateMode.persistent : CreateMode.ephemeral };
   const deadlineMs = clock.monotonicMs() + MARKER_LIFETIME_MS / 2;
   const mayBeApplied = (): boolean => writeStatuses.some(({ outcome }) => outcome === 'unknown');
   const send = async (session: ZooKeeper): Promise<void> => {

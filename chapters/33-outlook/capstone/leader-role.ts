@@ -207,10 +207,12 @@ export class LeaderRole implements Role {
       if (packet.opcode !== OpCode.sync) server.submitLearnerRequest(id, packet);
       else server.readBarrier(() => follower.sendAfterCommits({ type: PacketType.sync }));
     } else if (packet.type === PacketType.ping) {
-      server.touchSessions(decodeSessions(packet.sessions));
+      server.sessions.touchSessions(decodeSessions(packet.sessions));
       server.proposals.onPingReply(id, packet.zxid);
     } else if (packet.type === PacketType.revalidate) {
-      server.revalidateSession(id, packet, (result) => follower.sendAfterCommits({ type: packet.type, result }));
+      server.sessions.revalidateSession(id, packet, (result) =>
+        follower.sendAfterCommits({ type: packet.type, result }),
+      );
     } else throw unexpectedPacket(packet);
   }
 

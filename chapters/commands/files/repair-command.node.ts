@@ -26,7 +26,6 @@ interface RepairOptions {
 
 export const repairCommand = ({ action, directoriesOf, terminal }: CommandContext): Command =>
   new Command('repair')
-    .alias('mend')
     .description(
       'copy the recoverable data of a corrupt data directory into a new one; exits with 1 if anything is or may be missing. ' +
         'Stop the server first.',

@@ -2,7 +2,9 @@
 import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import type { Log } from '#00-introduction/world.js';
+import { nulCharacterError } from '#07-standalone-startup/config/config-entry.js';
 import type { Environment } from '#07-standalone-startup/config/jvm-flags.js';
 import { withoutComments } from '#commands/jvm-environment/lost-settings.js';
 import {
@@ -28,6 +30,8 @@ export function runEnvScripts(
   let javaEnvDir = dir;
   const source = (args: readonly string[]): SourcedScript[] => {
     const scripts = envScriptPaths(dir, javaEnvDir).flatMap((path) => readEnvScript(path) ?? []);
+    const garbled = scripts.find(({ text, obstacle }) => obstacle === undefined && text.includes('\0'));
+    if (garbled !== undefined) throw nulCharacterError(garbled.name);
     return scripts.length === 0 ? [] : sourceScripts(scripts, { ...options, environment, names, args });
   };
   const run = (args: readonly string[]): SourcedScript[] => {
@@ -87,10 +91,9 @@ function readEnvScript(name: string): EnvScript | null {
   try {
     owner = lstatSync(name).uid;
     if (!statSync(name).isFile()) return null;
-    const original = readFileSync(name, 'utf8');
-    // Editors on Windows add CRs and a byte order mark, and some write UTF-16.
-    const text = original.replaceAll('\0', '').replace(/^[\ufeff\ufffd]+|\r(?=\n|$)/g, '');
-    if (!isFromStranger(dirname(name), owner)) return { name, text, isVerbatim: text === original };
+    const bytes = readFileSync(name);
+    const text = legacyHookDecode(bytes).replace(/\r(?=\n|$)/g, '');
+    if (!isFromStranger(dirname(name), owner)) return { name, text, isVerbatim: text === bytes.toString() };
     return { name, text, obstacle: 'another user of a shared directory owns it; give zoo.cfg a directory of its own' };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;

@@ -85,8 +85,6 @@ export interface RunningMember {
    * reach it.
    */
   isolate(): Promise<void>;
-  /** @deprecated Use `isolate`. */
-  cutOff(): Promise<void>;
   /** Undoes `isolate`. */
   heal(): Promise<void>;
   /** Closes all client connections. The clients may reconnect immediately, to this member or another. */
@@ -180,7 +178,6 @@ function toRunningMember(member: LocalMember): RunningMember {
     kill: () => member.kill(),
     restart: () => member.start(),
     isolate: () => send('partition'),
-    cutOff: () => send('partition'),
     heal: () => send('heal'),
     dropClients: () => send('drop clients'),
   };

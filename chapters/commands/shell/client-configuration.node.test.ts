@@ -1,18 +1,11 @@
 /** Tests that the shell enforces or refuses each security setting. */
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { readClientConfiguration } from '#commands/shell/client-configuration.node.js';
-import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
+import { enterDirectory } from '#tests/harness/temp-directories.node.js';
 
-const dir = createTempDirectory();
-afterAll(() => removeTempDirectory(dir));
-
-function writeTempFile(name: string, text: string): string {
-  writeFileSync(join(dir, name), text);
-  return join(dir, name);
-}
+beforeEach(() => enterDirectory());
 
 const SECURE = '-Dzookeeper.client.secure=true';
 
@@ -49,24 +42,34 @@ test('an unsupported cipher suite is skipped with a warning', () => {
   });
 });
 
+test.each(['utf8', 'utf16le'] as const)('a file in %s with a byte order mark turns on TLS', (encoding) => {
+  writeFileSync('client.cfg', Buffer.from('\ufeffzookeeper.client.secure=true\r\n', encoding));
+  expect(readClientConfiguration('client.cfg', new Map(), {}).tls).toBeTruthy();
+});
+
+test('a file in UTF-16 without a byte order mark is refused', () => {
+  writeFileSync('client.cfg', Buffer.from('zookeeper.client.secure=true\r\n', 'utf16le'));
+  expect(() => readClientConfiguration('client.cfg', new Map(), {})).toThrow('client.cfg, line 1 has a NUL character');
+});
+
 test('a misspelled boolean causes a warning', () => {
   expect(read('-Dzookeeper.client.secure=yes').warnings).toEqual([expect.stringContaining('should be true or false')]);
 });
 
 test("Java's default trust store replaces the public CAs", () => {
-  const path = writeTempFile('ca.pem', new CertificateAuthority().cert);
-  expect(read(`${SECURE} -Djavax.net.ssl.trustStore=${path}`).tls).toMatchObject({ ca: [expect.any(String)] });
+  writeFileSync('ca.pem', new CertificateAuthority().cert);
+  expect(read(`${SECURE} -Djavax.net.ssl.trustStore=ca.pem`).tls).toMatchObject({ ca: [expect.any(String)] });
 });
 
 test('fips-mode rules out a DIGEST-MD5 login', () => {
-  const path = writeTempFile('jaas.conf', 'Client { a.Module required username="a" password="b"; };');
-  const jaas = `-Djava.security.auth.login.config=file:${path}`;
+  writeFileSync('jaas.conf', 'Client { a.Module required username="a" password="b"; };');
+  const jaas = '-Djava.security.auth.login.config=file:jaas.conf';
   expect(read(jaas).sasl).toEqual({ username: 'a', password: 'b' });
   expect(() => read(`${jaas} -Dzookeeper.fips-mode=true`)).toThrow('zookeeper.fips-mode is true, which disables');
 });
 
 test('an unreadable JAAS file in the environment is an error that names the way around it', () => {
-  const jaas = `-Djava.security.auth.login.config=${join(dir, 'missing.conf')}`;
+  const jaas = '-Djava.security.auth.login.config=missing.conf';
   expect(() => read(jaas)).toThrow('-Dzookeeper.sasl.client=false skips it');
   expect(read(`${jaas} -Dzookeeper.sasl.client=false`).sasl).toBeUndefined();
 });

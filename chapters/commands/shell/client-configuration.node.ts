@@ -7,7 +7,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
-import { Properties } from 'properties-file/parser';
+import { decodeConfigFile, parseConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import type { Environment, JvmProperties, JvmProperty } from '#07-standalone-startup/config/jvm-flags.js';
 import { JAVA_REVOCATION_PROPERTIES } from '#07-standalone-startup/config/unsupported-protections.js';
@@ -169,9 +169,10 @@ const isTrue = (text = ''): boolean => text.trim().toLowerCase() === 'true';
 
 function readProperties(path: string): PropertyMap {
   try {
-    const lines = new Properties(readFileSync(path, 'latin1')).getProperties();
-    return new Map(lines.map(({ key, value }) => [key.trim(), value.trim()]));
+    const entries = parseConfigFile({ name: path, text: decodeConfigFile(readFileSync(path)) });
+    return new Map([...entries].map(([key, { value }]) => [key, value]));
   } catch (error) {
+    if (error instanceof ConfigError) throw new CommandLineError(error.message);
     throw unreadableFileError(`-client-configuration ${path}`, error);
   }
 }

@@ -20,6 +20,7 @@ import { acceptsWords, parseCommand, type ShellCommand, type ShellFiles } from '
 import { tree } from '#commands/shell/tree-command.js';
 import { watchCommands } from '#commands/shell/watch-commands.js';
 import { writeCommands } from '#commands/shell/write-commands.js';
+import { wrap } from '#runtime/fit-text.js';
 
 export interface ShellOptions {
   /** Whether to print each command's result as one JSON value. */
@@ -46,8 +47,7 @@ export const ShellExitCode = { success: 0, failure: 1, commandNotFound: 127, int
 /** The number of commands that `history` shows. */
 const HISTORY_LINES = 11;
 
-/** Wraps descriptions to fit 80 columns with a four-space indent. */
-const DESCRIPTION_WRAP = /(.{1,75})(?:\s+|$)/g;
+const HELP_WIDTH = 79;
 
 /** The commands that control the shell itself and need no connection. */
 const BUILTIN_COMMANDS = {
@@ -272,7 +272,7 @@ export class Shell {
     if (names.length === 0) throw new CommandLineError(`Command not found: ${name}`);
     return names.flatMap((commandName) => {
       const { usage = '', description = '' } = all[commandName] ?? {};
-      return [`${commandName} ${usage}`.trimEnd(), description.replaceAll(DESCRIPTION_WRAP, '    $1\n').trimEnd()];
+      return [`${commandName} ${usage}`.trimEnd(), wrap(`    ${description}`, HELP_WIDTH).join('\n')];
     });
   }
 

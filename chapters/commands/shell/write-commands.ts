@@ -161,7 +161,6 @@ export const writeCommands = {
   set,
   delete: deleteNode,
   deleteall: deleteAll,
-  rmr: { ...deleteAll, description: 'deprecated alias of deleteall' },
   setAcl,
   addauth,
   reconfig,

@@ -6,7 +6,7 @@ import { type Connection, type ConnectionHandler, type Listener, NetworkError } 
 import { REAL_CLOCK } from '#runtime/node/real-clock.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { RealNetwork } from '#runtime/node/real-network.node.js';
-import { isLinux, isWine } from '#tests/harness/platform.node.js';
+import { hasIpv6, isLinux, isWine } from '#tests/harness/platform.node.js';
 
 type LookupCallback = (error: Error | null, addresses: readonly { address: string; family: number }[]) => void;
 
@@ -181,7 +181,8 @@ test('aborts an attempt on a last known address when a slow lookup shows that th
 });
 
 test('listening on an unknown host name fails', async () => {
-  const code = expect.stringMatching(/^(ENOTFOUND|EAI_AGAIN)$/);
+  const code = 'ENOTFOUND';
+  mockLookup((callback) => callback(Object.assign(new Error('unknown host'), { code }), []));
   await expect(listen(() => {}, 'no-such-machine.invalid')).rejects.toMatchObject({ name: 'NetworkError', code });
 });
 
@@ -408,7 +409,7 @@ describe('listening', () => {
       remotes.push(connection.remote.host);
       connection.destroy();
     }, '');
-    for (const host of listener.address.host === '::' ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
+    for (const host of hasIpv6 ? ['127.0.0.1', '::1'] : ['127.0.0.1']) {
       const recorder = new Recorder();
       network.connect({ host, port: listener.address.port }, recorder);
       await recorder.waitFor('closed');

@@ -3,11 +3,10 @@
  * faulty line, and then fixes it.
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
-import { migrateCaseFile } from '../migration/learner-files.node.js';
 import { LabError, loadLabs, projectWorkspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
-import { type BugContext, caseFilePath, type LoadedCase, loadCase } from './case-state.node.js';
+import { type BugContext, type LoadedCase, loadCase } from './case-state.node.js';
 import * as commands from './commands.node.js';
 
 const HELP = `
@@ -95,9 +94,6 @@ const program = new Command('npm run bug')
   .action(async (number: number | undefined, command: string | undefined, argument: string | undefined, { ascii }) => {
     const context = { workspace: projectWorkspace, labs: await loadLabs(), theme: terminalTheme({ ascii }) };
     const loadedCase = number === undefined ? null : loadCase(context, number);
-    const notice =
-      loadedCase && (await migrateCaseFile(projectWorkspace, loadedCase.lab, caseFilePath(context, loadedCase)));
-    if (notice !== null) console.error(notice);
     const text =
       loadedCase === null
         ? commands.listCases(context)

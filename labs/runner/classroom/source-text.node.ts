@@ -1,11 +1,9 @@
 /** Turns the bytes that a student handed in into source code. */
-import { detectEncoding } from '../project.node.js';
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 
 /** With LF line endings and no byte order mark. */
 export function decodeSource(bytes: Uint8Array): string {
-  // Source code starts with an ASCII character, so a zero byte reveals UTF-16 that has no byte order mark.
-  const encoding = bytes[1] === 0 ? 'utf-16le' : bytes[0] === 0 ? 'utf-16be' : detectEncoding(bytes);
-  return new TextDecoder(encoding).decode(bytes).replaceAll('\r\n', '\n');
+  return legacyHookDecode(bytes).replaceAll('\r\n', '\n');
 }
 
 const ENTITIES: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', apos: "'", nbsp: ' ' };

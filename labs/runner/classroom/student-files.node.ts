@@ -1,6 +1,5 @@
 /** Searches everything that one student handed in for files that may be an answer, and tells their labs. */
 import { unwrittenGaps } from '../grading/unwritten.js';
-import { fileNamesOf } from '../migration/releases.node.js';
 import { type Lab, projectWorkspace, readText } from '../project.node.js';
 import { ARCHIVE_EXTENSION, type Budget, openArchive, STUDENT_LIMITS } from './archives.node.js';
 import { type Directory, type Entry, type FileEntry, LimitError } from './entries.node.js';
@@ -132,7 +131,7 @@ class Search {
 
 /** Directories that hold the reference solution or variants of it, even if only a part of the project is handed in. */
 const PROJECT_PATH =
-  /(?:^|\/)(?:chapters[^/]*\/(?:\d\d-[^/]+|commands|runtime|security|simulator|testing)|\d\d-[^/]+\/(?:right|wrong)|solutions[^/]*\/\d\d-[^/]+\/steps|labs[^/]*\/(?:bugs|runner))$/i;
+  /(?:^|\/)(?:chapters[^/]*\/(?:\d\d-[^/]+|commands|runtime|security)|\d\d-[^/]+\/(?:right|wrong)|solutions[^/]*\/\d\d-[^/]+\/steps|labs[^/]*\/(?:bugs|runner))$/i;
 /** Too large to search. A student may use these names too, so they are skipped only in a whole project. */
 const PROJECT_DIRS = new Set([
   'bench',
@@ -167,7 +166,7 @@ function labTagged(labs: readonly Lab[], text: string, named: Lab | null): Lab |
 
 function labNamed(labs: readonly Lab[], name: string): Lab | null {
   const stem = stemOf(name);
-  return labs.find((lab) => namesOf(lab).some((file) => prefixBefore(stem, file) !== null)) ?? null;
+  return labs.find((lab) => prefixBefore(stem, lab.manifest.file) !== null) ?? null;
 }
 
 function labExported(labs: readonly Lab[], text: string): Lab | null {
@@ -180,7 +179,6 @@ const exportsOf = (text: string): string[] =>
 
 const starterOf = cached((lab) => readText(projectWorkspace.starterFile(lab)));
 const starterExportsOf = cached((lab) => exportsOf(starterOf(lab)));
-const namesOf = cached(fileNamesOf);
 
 function cached<T>(compute: (lab: Lab) => T): (lab: Lab) => T {
   const values = new WeakMap<Lab, T>();

@@ -3,7 +3,6 @@
  * Entries are joined only if their names say that they are the same student's, because joining two students would
  * lose a grade.
  */
-import { fileNamesOf } from '../migration/releases.node.js';
 import type { Lab } from '../project.node.js';
 import { ARCHIVE_EXTENSION, openArchive, STUDENT_LIMITS } from './archives.node.js';
 import type { Directory, Entry } from './entries.node.js';
@@ -94,7 +93,7 @@ async function listQuietly(entry: Entry): Promise<Entry[]> {
 }
 
 function identify(labs: readonly Lab[], entries: readonly Entry[]): Upload[] {
-  const labFiles = labs.flatMap(fileNamesOf);
+  const labFiles = labs.map(({ manifest }) => manifest.file);
   const fileStems = new Set(entries.flatMap(({ kind, name }) => (kind === 'file' ? stemOf(name) : [])));
   const stemsByPrefix = new Map<string | undefined, number>();
   for (const stem of fileStems) {

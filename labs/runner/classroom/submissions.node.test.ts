@@ -157,6 +157,7 @@ describe('a whole project', () => {
     'labs/11-session-buckets/grade-calls.ts': '',
     'labs/.progress/11-session-buckets/expiry-queue.ts.starter': STARTER,
     'labs/bugs/3/expiry-queue.ts': ANSWER,
+    // A student's clone of c97c857c has this.
     'labs/runner/migration/released/e9dccb3/11-session-buckets.txt': ANSWER,
     'solutions/11-session-buckets/right/other.ts': ANSWER,
     'node_modules/zoowalk/expiry-queue.ts': ANSWER,
@@ -238,7 +239,7 @@ const CANVAS: Files = {
   'doejane_11_502_report.pdf': '',
   'doejane_LATE_12_503_lab11.zip': zip({ 'a.zip': zip({ 'lab\\expiry-queue.ts': ANSWER }) }),
   'müller_13_504_expiry-queue.ts': Buffer.from(`\ufeff${ANSWER}`, 'utf16le'),
-  'müller_13_505_expiry-queue.ts': Buffer.from(ANSWER, 'utf16le').swap16(),
+  'müller_13_505_expiry-queue.ts': Buffer.from(`\ufeff${ANSWER}`, 'utf16le').swap16(),
   'roe_14_text.html': `<html><head><title>Lab: Roe</title></head><h1>Lab: Roe</h1><div>${asHtml(ANSWER)}</div></html>`,
   'LATE_anon_x7Yz2_506_lab.zip': ANSWER,
 };

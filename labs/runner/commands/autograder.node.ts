@@ -8,7 +8,6 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { strToU8, type Zippable, zipSync } from 'fflate';
 import { readSeeds } from '../classroom/seeds.node.js';
-import { RENAME_FILES } from '../migration/rename-table.js';
 import { ensureDir, type Lab, loadLabs, projectWorkspace } from '../project.node.js';
 
 export interface AutograderFlags {
@@ -35,7 +34,7 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
 // --------------------------------------------------------------------------------------------- Gradescope
 
 const EXECUTABLE_MODE = 0o755;
-const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/launch.cjs', ...RENAME_FILES];
+const PROJECT_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts/launch.cjs'];
 const PROJECT_DIRS = ['chapters', 'simulator', 'tests', 'labs'];
 export const ZIP_PROJECT_DIR = 'zoowalk';
 

@@ -13,7 +13,6 @@ import { type FoundSubmission, findSubmissions, type Submission } from '../class
 import { type GradeOptions, grade } from '../grading/grade.node.js';
 import { stepReached } from '../grading/place.js';
 import { failureReason, firstFailure, type GradeResult, isStep } from '../grading/result.js';
-import { migrateSource } from '../migration/migrate-source.node.js';
 import {
   copyWorkspace,
   type Lab,
@@ -129,7 +128,7 @@ async function gradeSubmission(
     file,
     passedOver,
   };
-  // If checks ran, the installed copy has been migrated and is known to compile.
+  // If checks ran, the installed copy is known to compile.
   if (row.checks.length === 0) return { row, answer: null };
   return { row, answer: { lab, fingerprint: fingerprintFile(lab, workspace.learnerFile(lab)) } };
 }
@@ -177,13 +176,12 @@ export async function gradeBest(
   policy: GradingPolicy,
   runner?: CheckRunner,
 ): Promise<GradedFile> {
-  const install = async ({ text }: Candidate): Promise<void> =>
-    writeFileSync(workspace.learnerFile(lab), await migrateSource(lab, text));
-  const best = await chooseBest(candidates, async (candidate) => {
-    await install(candidate);
+  const install = ({ text }: Candidate): void => writeFileSync(workspace.learnerFile(lab), text);
+  const best = await chooseBest(candidates, (candidate) => {
+    install(candidate);
     return grade(workspace, lab, { ...policy, keepGoing: true, ...(runner ? { runner } : {}) });
   });
-  if (candidates.length > 1) await install(best.candidate);
+  if (candidates.length > 1) install(best.candidate);
   return { result: best.grade, file: best.candidate.path, passedOver: [...best.passedOver, ...passedOver] };
 }
 

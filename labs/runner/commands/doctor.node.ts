@@ -77,7 +77,7 @@ function checkLearnerFile(lab: Lab): Finding[] {
     : [good('your file', name)];
 }
 
-/** A push submits nothing if git ignores the file, as the .gitignore of earlier releases did. */
+/** A push submits nothing if git ignores the file. */
 function checkGit(labs: readonly Lab[]): Finding {
   const paths = labs.map((lab) => displayPath(projectWorkspace, projectWorkspace.learnerFile(lab)));
   const { status, stdout } = spawnSync('git', ['check-ignore', ...paths], {

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { createTwoFilesPatch } from 'diff';
-import { withImportRule, withImportRuleOf } from '../grading/import-rule.js';
+import { withImportRule } from '../grading/import-rule.js';
 import { FIRST_PLACE } from '../grading/place.js';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
@@ -21,9 +21,8 @@ export function diff(lab: Lab, flags: Flags): void {
     printWrapped(`${name} is identical to the starter.`);
     return;
   }
-  const text = readText(path);
-  const starter = withImportRuleOf(text, readText(projectWorkspace.starterFile(lab)));
-  printVerbatim(formatDiff(starter, name, text, terminalTheme(flags)));
+  const starter = readText(projectWorkspace.starterFile(lab));
+  printVerbatim(formatDiff(starter, name, readText(path), terminalTheme(flags)));
 }
 
 export function reset(lab: Lab): void {

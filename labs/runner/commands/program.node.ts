@@ -5,8 +5,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { propertyOption } from '#commands/server/property-option.node.js';
 import { numberBetween } from '#runtime/node/option-parsers.node.js';
 import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
-import { migrateLearnerFile } from '../migration/learner-files.node.js';
-import { findLab, type Lab, LabError, namesOf, projectRoot, projectWorkspace } from '../project.node.js';
+import { findLab, type Lab, LabError, namesOf, projectRoot } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { autograder } from './autograder.node.js';
 import { debug } from './debug.node.js';
@@ -97,13 +96,6 @@ export function createProgram(labs: readonly Lab[]): Command {
       subcommandTerm: (command) => formatUsage(command).replace(' -- [options]', ''),
       helpWidth: terminalTheme().terminal.width,
       minWidthToWrap: 30,
-    })
-    .hook('preAction', async (_, command) => {
-      for (const lab of labsToMigrate(command, labs)) {
-        const notice = await migrateLearnerFile(projectWorkspace, lab);
-        // On stderr, so that the output of --json stays JSON.
-        if (notice !== null) console.error(notice);
-      }
     })
     .exitOverride();
   const addCommand = (name: string, summary: string): Command =>
@@ -276,13 +268,6 @@ async function rejectSwallowedServerFlags(command: Command, words: string): Prom
   // Imported lazily: it loads the server's settings.
   const { propertyFlags } = await import('#commands/server/property-flags.js');
   rejectSwallowedFlags(command, `lab ${words}`, propertyFlags());
-}
-
-/** The labs in which a command reads the learner's file. `watch` migrates on every save instead. */
-function labsToMigrate(command: Command, labs: readonly Lab[]): readonly Lab[] {
-  if (['list', 'all', 'finale', 'doctor'].includes(command.name())) return labs;
-  if (GLOBAL_COMMANDS.has(command.name()) || command.name() === 'watch') return [];
-  return [command.processedArgs[0] as Lab, ...(command.opts<{ with?: Lab[] }>().with ?? [])];
 }
 
 /**

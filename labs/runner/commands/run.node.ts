@@ -5,7 +5,6 @@ import { ProgressLine } from '#runtime/node/progress-line.node.js';
 import { type GradeOptions, grade } from '../grading/grade.node.js';
 import { type GradeResult, hasFailure } from '../grading/result.js';
 import { unwrittenGaps } from '../grading/unwritten.js';
-import { migrateLearnerFile } from '../migration/learner-files.node.js';
 import { type Lab, LabError, NotGradedError, projectWorkspace, readTextOrEmpty } from '../project.node.js';
 import { AFTER_FIRST_LAB } from '../report/suggestions.js';
 import { terminalTheme } from '../report/terminal.node.js';
@@ -81,7 +80,6 @@ const POLL_INTERVAL_MS = 100;
 
 /** Runs until the terminal is closed or Ctrl-C is pressed. */
 export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
-  let notice = await migrateLearnerFile(projectWorkspace, lab);
   ensureLearnerFile(projectWorkspace, lab);
   const path = projectWorkspace.learnerFile(lab);
   const runner = new CheckRunner(projectWorkspace, lab, []);
@@ -102,12 +100,9 @@ export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
       });
       continue;
     }
-    // An editor that still has the original open may have saved it over the migrated file.
-    notice ??= await migrateLearnerFile(projectWorkspace, lab);
     lastGraded = readTextOrEmpty(path);
     controller = new AbortController();
-    await gradeSaved(lab, flags, runner, controller.signal, notice);
-    notice = null;
+    await gradeSaved(lab, flags, runner, controller.signal);
   }
 
   /** Ignores an empty file, because an editor may truncate it before writing. */
@@ -117,16 +112,9 @@ export async function watch(lab: Lab, flags: RunFlags): Promise<void> {
 }
 
 /** @param signal aborted when the file is saved again */
-async function gradeSaved(
-  lab: Lab,
-  flags: RunFlags,
-  runner: CheckRunner,
-  signal: AbortSignal,
-  notice: string | null,
-): Promise<void> {
+async function gradeSaved(lab: Lab, flags: RunFlags, runner: CheckRunner, signal: AbortSignal): Promise<void> {
   const theme = terminalTheme(flags);
   process.stdout.write(process.stdout.isTTY ? '\x1b[2J\x1b[3J\x1b[H' : '\n');
-  if (notice !== null) process.stdout.write(`${notice}\n`);
   process.stdout.write(theme.dim(`Grading ${displayPath(projectWorkspace, projectWorkspace.learnerFile(lab))} …\n`));
   try {
     suggestNextLabs(lab, await gradeOnce(lab, flags, { runner, signal }));

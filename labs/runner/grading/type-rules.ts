@@ -3,7 +3,7 @@
  * the compiler and the files, because one reads them from disk and the other downloads them.
  */
 import type TS from 'typescript';
-import { LAB_LIBRARY, mayImport } from './import-rule.js';
+import { LAB_LIBRARY } from './import-rule.js';
 import type { BlockingError } from './result.js';
 
 /** Paths are absolute. */
@@ -101,8 +101,8 @@ export class TypeRules {
   /** Applies import-rule.ts. The starter has the reference's imports. */
   checkImports(files: Pick<CheckedFiles, 'root' | 'learnerFile' | 'text' | 'reference'>): TypeViolation | null {
     const { root, learnerFile, text, reference } = files;
-    const starterImports = [...this.importsOf(reference).keys()];
-    const rejected = [...this.importsOf(text)].filter(([name]) => !mayImport(text, name, starterImports));
+    const allowed = [...this.importsOf(reference).keys(), ...LAB_LIBRARY];
+    const rejected = [...this.importsOf(text)].filter(([name]) => !allowed.includes(name));
     if (rejected.length === 0) return null;
     const problems = rejected.map(([name, start]): TypeProblem => {
       const advice = name.includes('chapters/')

@@ -2,9 +2,6 @@
 import { lexer, type MarkedToken, type Token, type Tokens } from 'marked';
 import { type Theme, wrap } from './theme.js';
 
-/** Marks both ends of bold text until the lines are wrapped, since escape sequences would count toward their width. */
-const BOLD = '\0';
-
 export function renderMarkdown(text: string, theme: Theme): string[] {
   return renderBlocks(lexer(text.trimEnd()), theme.terminal.width, theme);
 }
@@ -15,10 +12,10 @@ function renderBlocks(tokens: readonly Token[], width: number, theme: Theme): st
       case 'space':
         return [''];
       case 'heading':
-        return [theme.bold(renderInline(token.tokens).replaceAll(BOLD, ''))];
+        return [theme.bold(renderInline(token.tokens, theme))];
       case 'paragraph':
       case 'text':
-        return applyBold(wrap(renderInline(token.tokens ?? [token]), width), theme);
+        return wrap(renderInline(token.tokens ?? [token], theme), width);
       case 'code':
         return token.text.split('\n').map((line) => `    ${line}`.trimEnd());
       case 'list':
@@ -39,25 +36,11 @@ function renderItem({ tokens }: Tokens.ListItem, marker: string, width: number, 
   return lines.map((line, index) => `${index === 0 ? marker : indent}${line}`.trimEnd());
 }
 
-function renderInline(tokens: readonly Token[]): string {
+function renderInline(tokens: readonly Token[], theme: Theme): string {
   const parts = (tokens as readonly MarkedToken[]).map((token) => {
-    if (token.type === 'strong') return `${BOLD}${renderInline(token.tokens)}${BOLD}`;
-    if (token.type === 'link') return renderInline(token.tokens);
+    if (token.type === 'strong') return theme.bold(renderInline(token.tokens, theme));
+    if (token.type === 'link') return renderInline(token.tokens, theme);
     return token.type === 'escape' ? token.text : token.raw.replace(/\s*\n\s*/g, ' ');
   });
   return parts.join('');
-}
-
-/** Styles each line separately, because bold text may span several. */
-function applyBold(lines: readonly string[], theme: Theme): string[] {
-  let isBold = false;
-  return lines.map((line) =>
-    line
-      .split(BOLD)
-      .map((part, index) => {
-        if (index > 0) isBold = !isBold;
-        return isBold && part !== '' ? theme.bold(part) : part;
-      })
-      .join(''),
-  );
 }

@@ -75,4 +75,4 @@ const ASCII: Symbols = {
   levels: '.__--==##',
 };
 
-export { truncate, wrap } from '#simulator/diagram/fit-text.js';
+export { truncate, wrap } from '#runtime/fit-text.js';

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { build } from 'rolldown';
 import { transformSync } from 'rolldown/utils';
-import { importedModules, sourcePathOf } from '../migration/modules.js';
+import { importedModules, sourcePathOf } from '../modules.js';
 import { ensureDir, type Lab, LabError, readText, type Workspace } from '../project.node.js';
 import type { CheckProgram } from '../sandbox/check-program.node.js';
 import { shortRunFlags } from './short-run-flags.node.js';

@@ -27,8 +27,8 @@ export type Expectation =
   /** It passes this step of the capstone and those before it, and the next one shows what harm it does. */
   | { readonly kind: 'step'; readonly number: number }
   | { readonly kind: 'full marks' }
-  /** A right answer that faces only some of the slow checks. Default: all but the searches. */
-  | { readonly kind: 'no failure'; readonly slowChecks?: readonly string[] }
+  /** A right answer that faces only some of the slow checks. */
+  | { readonly kind: 'no failure' }
   /** Full marks, and the checks describe the reference correctly. */
   | { readonly kind: 'reference' }
   | {

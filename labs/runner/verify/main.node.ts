@@ -36,7 +36,7 @@ const program = new Command('npm run labs:verify --')
     '--quick',
     "grade every answer, but with fewer checks and seeds; skip the mutants and the autograder's script",
   )
-  .option('--sample', 'grade only the starter, the reference, the released answers and one wrong answer')
+  .option('--sample', 'grade only the starter, the reference and one wrong answer')
   .exitOverride();
 
 try {

@@ -10,8 +10,6 @@ export type Depth = 'quick' | 'full';
 /** Each simulated check runs once, with a seed that the lab's author did not choose. */
 const ONE_SEED: GradeOptions = { seeds: TEACHER_SEEDS.slice(0, 1) };
 
-const ALL_BUT_SEARCHES: readonly string[] = ['simulation', 'comparison', 'budget'];
-
 export function selectChecks(expectation: Expectation, depth: Depth): GradeOptions {
   switch (expectation.kind) {
     case 'on the way':
@@ -27,7 +25,7 @@ export function selectChecks(expectation: Expectation, depth: Depth): GradeOptio
       // A teacher's run includes the student's, so one run verifies both modes.
       return { teacherSeeds: TEACHER_SEEDS };
     case 'no failure':
-      return { ...ONE_SEED, slowChecks: expectation.slowChecks ?? ALL_BUT_SEARCHES, withBenchmark: false };
+      return { ...ONE_SEED, slowChecks: ['s1', 'comparison'], withBenchmark: false };
     case 'caught': {
       const { by } = expectation;
       if (depth === 'quick' && by.startsWith('b')) return { only: [by] };

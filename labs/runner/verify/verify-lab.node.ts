@@ -9,12 +9,9 @@ import { diffLines } from 'diff';
 import { createStarter } from '../generate/gaps.js';
 import { solvedStarter } from '../generate/solved-starter.node.js';
 import { grade } from '../grading/grade.node.js';
-import { withImportRule } from '../grading/import-rule.js';
 import type { BlockingError } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
 import { hasSlowStarter, hintTopicsOf } from '../manifest.js';
-import { migrateSource } from '../migration/migrate-source.node.js';
-import { readReleasedAnswers } from '../migration/released-answers.node.js';
 import { type Lab, projectWorkspace, readText, type Workspace } from '../project.node.js';
 import { CheckRunner, type RunnerOptions } from '../sandbox/check-runner.node.js';
 import { dropInAnswers } from './answer-types.node.js';
@@ -53,12 +50,8 @@ export async function verifyLab(
 ): Promise<void> {
   const { cache, filter, depth, isSample } = settings;
   for (const each of staticChecks(lab)) onVerdict({ ...each, isFromCache: false, seconds: 0 });
-  const whenRight: Expectation = { kind: depth === 'full' ? 'full marks' : 'no failure' };
-  // An alternative answer tests the lab's checks, which rarely change. A released one tests the chapters around it.
-  const whenAlternative: Expectation =
-    depth === 'full' ? whenRight : { kind: 'no failure', slowChecks: ['s1', 'comparison'] };
-  const known = casesOf(lab, whenAlternative);
-  const all = [...(isSample ? sampleOf(known) : known), ...(await releasedCases(lab, whenRight))];
+  const known = casesOf(lab, { kind: depth === 'full' ? 'full marks' : 'no failure' });
+  const all = isSample ? sampleOf(known) : known;
   const cases: VerifyCase[] = [];
   for (const each of all.filter(({ name }) => filter.test(name))) {
     if (cache.get(cacheKey(lab, each, depth), each.text) === undefined) cases.push(each);
@@ -116,24 +109,9 @@ export function sourcesOf(workspace: Workspace, lab: Lab, modules: readonly stri
     .map((path) => relative(workspace.root, path).replaceAll('\\', '/'));
 }
 
-/** A file that earned full marks in a released edition must still earn them. */
-async function releasedCases(lab: Lab, whenRight: Expectation): Promise<VerifyCase[]> {
-  const cases = await Promise.all(
-    readReleasedAnswers(lab).map(async ({ release, text }): Promise<VerifyCase> => {
-      return {
-        name: `released answer ${release}`,
-        text: await migrateSource(lab, text),
-        expectation: whenRight,
-      };
-    }),
-  );
-  // The reference is graded anyway.
-  return cases.filter(({ text }) => text !== readText(projectWorkspace.referenceFile(lab)));
-}
-
 function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
   const path = projectWorkspace.referenceFile(lab);
-  const reference = withImportRule(solvedStarter(projectWorkspace, lab));
+  const reference = solvedStarter(projectWorkspace, lab);
   const starter = readText(projectWorkspace.starterFile(lab));
   const { gaps, steps } = lab.manifest;
   const slowFrom = (index: number): Expectation | null =>
@@ -147,10 +125,10 @@ function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
     { name: REFERENCE_ANSWER, text: reference, expectation: { kind: 'reference' } },
     ...readStepAnswers(projectWorkspace, lab).map(({ name, text }, index): VerifyCase => {
       const expectation: Expectation = index + 1 === steps?.length ? whenRight : { kind: 'step', number: index + 1 };
-      return { name: `step ${name}`, text: withImportRule(text), expectation };
+      return { name: `step ${name}`, text, expectation };
     }),
     ...readRightAnswers(projectWorkspace, lab).map(
-      ({ name, text }): VerifyCase => ({ name: `right ${name}`, text: withImportRule(text), expectation: whenRight }),
+      ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: whenRight }),
     ),
     ...readWrongAnswers(projectWorkspace, lab).map(
       ({ name, text, caughtBy: by, message, gap, violates }): VerifyCase => {

@@ -61,13 +61,12 @@ function cloneAfterRelease(before: { starter: string; hashes: string | null }, r
   const root = mkdtempSync(join(tmpdir(), 'zoowalk-clones-'));
   onTestFinished(() => rmSync(root, { recursive: true, force: true }));
   const first = new Workspace(join(root, 'first'));
-  const gitInFirst = (...args: string[]): string =>
-    git('-C', first.root, '-c', 'user.name=Ada', '-c', 'user.email=ada@example.com', ...args);
+  const gitInFirst = (...args: string[]): string => git('-C', first.root, ...args);
   const commit = (starter: string, hashes: string | null): void => {
     writeFileSync(first.starterFile(lab), starter);
     if (hashes !== null) writeFileSync(first.path(STARTER_HASHES), hashes);
     gitInFirst('add', '-A');
-    gitInFirst('commit', '--no-gpg-sign', '-m', 'Work');
+    gitInFirst('commit', '-m', 'Work');
   };
   for (const path of [first.starterFile(lab), first.path(STARTER_HASHES)]) ensureDir(dirname(path));
   gitInFirst('init');

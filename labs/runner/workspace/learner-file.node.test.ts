@@ -2,7 +2,6 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { withImportRule } from '../grading/import-rule.js';
 import { type Lab, readText, Workspace } from '../project.node.js';
 import { ensureLearnerFile, hasNewStarter, isStarter, reset, update } from './learner-file.node.js';
 import { isCurrentFilePassing, saveProgress } from './progress.node.js';
@@ -126,17 +125,4 @@ test('a stored pass of a file with CRLF and a byte order mark still counts', () 
   write('\uFEFFmine\r\n');
   saveProgress(workspace, lab, { passedFile: '9d168130670a8c3fda470b6a05099a85876aca24d6d7c6d3f89a58e6cfebd36b' });
   expect(isCurrentFilePassing(workspace, lab)).toBe(true);
-});
-
-test('the import rule is no change to a file from an earlier starter, and an update does not add it', () => {
-  const earlier = `/** Header */\n${STARTER}`;
-  setStarter(earlier);
-  ensureLearnerFile(workspace, lab);
-  setStarter(withImportRule(earlier));
-  expect([isStarter(workspace, lab), hasNewStarter(workspace, lab)]).toEqual([true, false]);
-
-  write(earlier.replace('seven', 'mine'));
-  setStarter(withImportRule(earlier.replace('three', 'new')));
-  update(workspace, lab);
-  expect(readLearnerFile()).toBe(earlier.replace('seven', 'mine').replace('three', 'new'));
 });

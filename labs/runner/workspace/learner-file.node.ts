@@ -2,10 +2,10 @@
 
 import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { extname, relative } from 'node:path';
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { diff3Merge } from 'node-diff3';
 import { removeTree } from '#runtime/node/file-tree.node.js';
-import { withImportRuleOf } from '../grading/import-rule.js';
-import { detectEncoding, type Lab, LabError, readText, readWithLineEndings, type Workspace } from '../project.node.js';
+import { type Lab, LabError, readText, readWithLineEndings, type Workspace } from '../project.node.js';
 import { mergeBaseFile, readMergeBase, saveMergeBase } from './progress.node.js';
 import { committedStarter, isStarterEdited } from './starter.node.js';
 
@@ -42,7 +42,7 @@ export function ensureLearnerFile(workspace: Workspace, lab: Lab): boolean {
 /** @throws {LabError} the learner's file is UTF-16, which Node cannot load */
 export function requireUtf8(workspace: Workspace, lab: Lab): void {
   const path = workspace.learnerFile(lab);
-  if (detectEncoding(readFileSync(path)) === 'utf-8') return;
+  if (!getBOMEncoding(readFileSync(path))?.startsWith('utf-16')) return;
   throw new LabError(`${displayPath(workspace, path)} is encoded as UTF-16. Save it as UTF-8 and try again.`);
 }
 
@@ -67,9 +67,7 @@ export function update(workspace: Workspace, lab: Lab): UpdateResult {
   const path = workspace.learnerFile(lab);
   const learnerSource = readWithLineEndings(path);
   let conflicts = 0;
-  // An update must not forbid the imports that the file already has.
-  const forFile = (text: string): string[] => splitLines(withImportRuleOf(learnerSource, text));
-  const merged = diff3Merge(splitLines(learnerSource), forFile(base), forFile(starter)).flatMap((part) => {
+  const merged = diff3Merge(splitLines(learnerSource), splitLines(base), splitLines(starter)).flatMap((part) => {
     if (part.ok) return part.ok;
     if (part.conflict === undefined) return [];
     conflicts++;
@@ -83,8 +81,7 @@ export function update(workspace: Workspace, lab: Lab): UpdateResult {
 
 /** Whether the learner's file equals the starter, ignoring line endings. */
 export function isStarter(workspace: Workspace, lab: Lab): boolean {
-  const text = readText(workspace.learnerFile(lab));
-  return text === withImportRuleOf(text, readText(workspace.starterFile(lab)));
+  return readText(workspace.learnerFile(lab)) === readText(workspace.starterFile(lab));
 }
 
 const splitLines = (text: string): string[] => text.split(/\r?\n/);
@@ -92,7 +89,7 @@ const splitLines = (text: string): string[] => text.split(/\r?\n/);
 /** Whether the starter has changed since the learner started. */
 export function hasNewStarter(workspace: Workspace, lab: Lab): boolean {
   const base = readMergeBase(workspace, lab) ?? committedStarter(workspace, lab);
-  return !isStarterEdited(workspace, lab) && base !== withImportRuleOf(base, readText(workspace.starterFile(lab)));
+  return !isStarterEdited(workspace, lab) && base !== readText(workspace.starterFile(lab));
 }
 
 /** Names the edited starters of all labs, because `labs:generate` overwrites them all. */
@@ -122,7 +119,7 @@ function writeEditorConfig(workspace: Workspace, lab: Lab): void {
 }
 
 /** Copies a file to the first unused backup name next to it. */
-export function createBackup(workspace: Workspace, path: string): string {
+function createBackup(workspace: Workspace, path: string): string {
   for (let number = 1; ; number++) {
     const backup = `${path}.before-${number}`;
     if (existsSync(backup)) continue;

@@ -7,7 +7,7 @@ import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { type LabStatus, statusOf } from '../commands/list.node.js';
 import type { GradeResult } from '../grading/result.js';
 import { type Lab, Workspace } from '../project.node.js';
-import { keepGrade, readProgress, recordResult, saveProgress, versionsOf } from './progress.node.js';
+import { readProgress, recordResult, saveProgress, versionsOf } from './progress.node.js';
 
 const lab: Lab = {
   number: '11',
@@ -106,9 +106,9 @@ describe('progress that a release has stored', () => {
   const later = { ...first, passedFile, failedRun: { check: 's1', seed: 7 } };
   const store = (progress: object): void => write(workspace.path('labs/.progress/11-x.json'), JSON.stringify(progress));
 
-  test.each([first, later])('keeps its pass and all else, also through a migration: %j', (stored) => {
+  test.each([first, later])('keeps its pass and all else, also when it is saved again: %j', (stored) => {
     store(stored);
-    keepGrade(workspace, lab, () => edit('renamed'));
+    saveProgress(workspace, lab, {});
     expect(readProgress(workspace, lab)).toMatchObject(stored);
     expect(status()).toEqual({ ...PASSED, outdated: 'checks changed' });
   });

@@ -3,7 +3,7 @@
  * starter, which `update` needs as its merge base.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withSafetyCap } from '../grading/cap.js';
 import { FIRST_PLACE, type Place, placeAfter } from '../grading/place.js';
@@ -101,18 +101,6 @@ function gradeAfter(previous: Grade | null, result: GradeResult, versions: Versi
   return hasFailure(result) && !isKnown ? { ...versions, state, points: null } : null;
 }
 
-/** Runs an edit that does not change the behavior of the learner's file, so its grade still applies. */
-export function keepGrade(workspace: Workspace, lab: Lab, edit: () => void): void {
-  const grade = gradeOfFile(workspace, lab);
-  edit();
-  if (grade === null) return;
-  const path = progressFile(workspace, lab);
-  const { atime, mtime } = statSync(path);
-  saveProgress(workspace, lab, { lastGrade: { ...grade, file: fingerprintOf(workspace, lab) } });
-  // `lastLab` goes by the modification time.
-  utimesSync(path, atime, mtime);
-}
-
 /** The last grade, unless the learner's file has changed since. */
 export function gradeOfFile(workspace: Workspace, lab: Lab): Grade | null {
   const { lastGrade } = readProgress(workspace, lab);
@@ -185,5 +173,5 @@ const progressFile = (workspace: Workspace, { folder }: Pick<Lab, 'folder'>): st
 export const replayFile = (workspace: Workspace, { folder }: Lab, extension: 'txt' | 'html'): string =>
   workspace.path('labs', PROGRESS_DIR, folder, `replay.${extension}`);
 
-export const mergeBaseFile = (workspace: Workspace, { folder, manifest }: Lab, file = manifest.file): string =>
-  workspace.path('labs', PROGRESS_DIR, folder, `${file}.starter`);
+export const mergeBaseFile = (workspace: Workspace, { folder, manifest }: Lab): string =>
+  workspace.path('labs', PROGRESS_DIR, folder, `${manifest.file}.starter`);

@@ -120,7 +120,7 @@ export class LeaderChecker {
       const details = `server ${other} has answered after server ${id} took over`;
       for (const [sessionId, timeoutMs] of [...server.zkServer.database.sessionTimeoutsMs].slice(0, 1)) {
         const packet = { type: PacketType.revalidate, sessionId, timeoutMs };
-        server.revalidateSession(other, packet, () => this.fail('deposed-leaders-resume-no-session', details));
+        server.sessions.revalidateSession(other, packet, () => this.fail('deposed-leaders-resume-no-session', details));
       }
       server.readBarrier(() => this.fail('deposed-leaders-answer-no-sync', details));
     }

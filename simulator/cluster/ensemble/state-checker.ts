@@ -122,9 +122,7 @@ export class StateChecker {
     this.checkCommits();
     for (const [leader, { server, learners }] of this.broadcasts) {
       const { syncedIds } = learners;
-      // Read by name, because this file must compile with an answer to lab 17 that keeps the table private.
-      const ackedZxids: ReadonlyMap<ServerId, Zxid> = Reflect.get(server.proposals, 'ackedZxids' as string);
-      for (const [id, acked] of ackedZxids) {
+      for (const [id, acked] of server.proposals.ackedZxids) {
         if (id === leader || syncedIds.includes(id)) this.checkAck(leader, id, acked);
         else this.fail('acks-count-only-while-connected', `server ${leader} counts an ACK from server ${id}`);
       }

@@ -87,8 +87,10 @@ const TABLE = {
   '17-leader/leader-broadcast.ts': { 'LeaderBroadcast.start': 'Leader.startZkServer' },
   '17-leader/leader-zookeeper-server.ts': {
     'LeaderZooKeeperServer.submitLearnerRequest': 'Leader.submitLearnerRequest',
-    'LeaderZooKeeperServer.revalidateSession': 'Leader.revalidateSession',
-    'LeaderZooKeeperServer.touchSessions': 'Leader.touch',
+  },
+  '17-leader/requests/leader-sessions.ts': {
+    'LeaderSessions.revalidateSession': 'Leader.revalidateSession',
+    'LeaderSessions.touchSessions': 'Leader.touch',
   },
   '17-leader/proposals.ts': {
     'Proposals.commit': 'Leader.tryToCommit',

@@ -33,12 +33,12 @@ export function quorumStep(entry: QuorumEntry, earlier: readonly EnsembleEntry[]
       return ackStep(entry, packets);
     case PacketType.revalidate:
       return handledBy(
-        isReply(entry, packets) ? 'LearnerRequestChain.onRevalidateReply' : 'LeaderZooKeeperServer.revalidateSession',
+        isReply(entry, packets) ? 'LearnerRequestChain.onRevalidateReply' : 'LeaderSessions.revalidateSession',
       );
     case PacketType.ping:
       if (syncInProgress(entry.to, packets)) return handledBy('receiveTxnsUntil');
       return handledBy(
-        isReply(entry, packets) ? 'LeaderZooKeeperServer.touchSessions' : 'LearnerRequestChain.drainTouchedSessions',
+        isReply(entry, packets) ? 'LeaderSessions.touchSessions' : 'LearnerRequestChain.drainTouchedSessions',
       );
     default:
       return (

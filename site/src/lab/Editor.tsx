@@ -57,7 +57,7 @@ export default function Editor({ label, types, starter, file, onSubmit, ref }: P
         EditorView.lineWrapping,
         EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
         EditorView.updateListener.of(({ docChanged, state }) => {
-          if (docChanged && state.doc.toString() !== file.state.text) file.edit({ text: state.doc.toString() });
+          if (docChanged && state.doc.toString() !== file.state.text) file.edit(state.doc.toString());
         }),
       ],
     });

@@ -1,14 +1,12 @@
-import { type ReactNode, useRef, useState } from 'react';
+import { type ReactNode, useRef } from 'react';
 import type { LabData } from '../../plugins/lab-editor';
 import buttons from '../components/simulation/styles.module.css';
 import styles from './lab.module.css';
-import { migrateInWorker } from './migration/migrate-in-worker';
 
 interface Props {
   readonly lab: LabData;
   readonly source: string;
-  /** @param isCurrent false if the migration of an opened file has failed */
-  readonly onReplace: (source: string, isCurrent: boolean) => void;
+  readonly onReplace: (source: string) => void;
   /** Called with null when an action succeeds. */
   readonly onProblem: (problem: string | null) => void;
 }
@@ -19,26 +17,21 @@ const MAX_FILE_BYTES = 500_000;
 /** Moves the file between the browser and a checkout, or restores the starter. */
 export default function FileActions({ lab, source, onReplace, onProblem }: Props): ReactNode {
   const picker = useRef<HTMLInputElement>(null);
-  const [isOpening, setOpening] = useState(false);
-  /** The reader can keep typing while a file is being migrated. */
+  /** The reader can keep typing while a file is being read. */
   const latestSource = useRef(source);
   latestSource.current = source;
-  const replace = (text: string, description: string, isCurrent = true): void => {
+  const replace = (text: string, description: string): void => {
     onProblem(null);
     const question = `Replace your code with ${description}? Until you leave this page, Ctrl+Z in the editor restores it.`;
-    if (latestSource.current === lab.starter || confirm(question)) onReplace(text, isCurrent);
+    if (latestSource.current === lab.starter || confirm(question)) onReplace(text);
   };
   const open = async (file: File): Promise<void> => {
     if (file.size > MAX_FILE_BYTES) return onProblem(`${file.name} is too large for a lab file. The limit is 500 kB.`);
     const text = decodeText(new Uint8Array(await file.arrayBuffer()));
     if (text === null) return onProblem(`${file.name} is not UTF-8 text. Save it as UTF-8 and try again.`);
-    const original = text.replace(/\r\n?/g, '\n');
-    setOpening(true);
-    const migrated = await migrateInWorker(lab, original, 'file');
-    setOpening(false);
     // The picker is gone if the reader has left the page.
     if (picker.current === null) return;
-    if (sharesExport(migrated ?? original, lab.starter)) replace(migrated ?? original, file.name, migrated !== null);
+    if (sharesExport(text, lab.starter)) replace(text.replace(/\r\n?/g, '\n'), file.name);
     else
       onProblem(`${file.name} is ${text.trim() ? 'not a file of this lab' : 'empty'}. Open your ${lab.manifest.file}.`);
   };
@@ -47,8 +40,8 @@ export default function FileActions({ lab, source, onReplace, onProblem }: Props
       <button type="button" className={buttons.button} onClick={() => downloadText(lab.manifest.file, source)}>
         Download
       </button>
-      <button type="button" className={buttons.button} disabled={isOpening} onClick={() => picker.current?.click()}>
-        {isOpening ? 'Opening …' : 'Open …'}
+      <button type="button" className={buttons.button} onClick={() => picker.current?.click()}>
+        Open …
       </button>
       <button
         type="button"

@@ -29,8 +29,7 @@ const NOTES: Readonly<Record<SavedWork['storage'], string>> = {
 
 /** The editor, the results of the checks, the hints, and a simulation that runs the reader's file. */
 export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode {
-  const work = useSavedWork(lab);
-  const { file, text: source, storage, rival } = work;
+  const { file, text: source, original, storage, rival } = useSavedWork(lab);
   const [{ place, grade, bests, hints }, update] = useLabProgress(lab.folder);
   const types = useTypeClient(lab);
   const { grading, start, stop } = useGrading(lab, types);
@@ -39,8 +38,8 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
   // The replay of an earlier version of the file would contradict the new results.
   if (watched !== null && watched.source !== grading?.source) setWatched(null);
   const editor = useRef<EditorHandle>(null);
-  const replaceSource = (text: string, isCurrent: boolean): void => {
-    file.edit({ text, namesVersion: isCurrent ? lab.namesVersion : null });
+  const replaceSource = (text: string): void => {
+    file.edit(text);
     editor.current?.focus();
   };
   const choice = (label: string, text: string): ReactNode => {
@@ -66,7 +65,6 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
   const step = source === lab.starter ? 1 : place.step;
   // A problem with an opened file must not hide that this one is not saved.
   const note = problem !== null && file.isSaved ? problem : `${problem ?? ''} ${NOTES[storage]}`;
-  if (work.isMigrating) return <p className={styles.placeholder}>Updating your saved work for this release …</p>;
   return (
     <>
       {lab.manifest.steps && (
@@ -74,7 +72,7 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
           {step === 1 ? 'Begin' : 'Continue'} with <Link to={lab.stepHrefs[step - 1]}>the page of step {step}</Link>.
         </p>
       )}
-      <MigrationNote lab={lab} work={work} />
+      {original !== null && <OriginalNote fileName={lab.manifest.file} original={original} />}
       <div className={styles.workbench}>
         <section className={styles.file} aria-label="Your file">
           <div className={styles.toolbar}>
@@ -132,30 +130,11 @@ export default function Workbench({ lab }: { readonly lab: LabData }): ReactNode
   );
 }
 
-function MigrationNote({
-  lab,
-  work: { namesVersion, original },
-}: {
-  readonly lab: LabData;
-  readonly work: SavedWork;
-}): ReactNode {
-  if (namesVersion !== lab.namesVersion) {
-    return (
-      <p className={clsx(styles.note, styles.bad)} role="alert">
-        Your file may use the names of an earlier release, and could not be updated. Check your connection and reload
-        the page.
-      </p>
-    );
-  }
-  if (original === null) return null;
+function OriginalNote({ fileName, original }: { readonly fileName: string; readonly original: string }): ReactNode {
   return (
     <p className={styles.note}>
-      Your saved work was updated to the names of this release.{' '}
-      <button
-        type="button"
-        className={buttons.button}
-        onClick={() => downloadText(`${lab.manifest.file}.before-1`, original)}
-      >
+      An earlier release updated the names in your saved work.{' '}
+      <button type="button" className={buttons.button} onClick={() => downloadText(`${fileName}.before-1`, original)}>
         Download the original
       </button>
     </p>

@@ -11,9 +11,7 @@ import { fileKeyOf, readRecord, updateRecord } from './stored-record';
 
 export interface FileState {
   readonly text: string;
-  /** The `namesVersion` of the site for which `text` was written or migrated; null if unknown. */
-  readonly namesVersion: string | null;
-  /** What `text` was before its last migration. */
+  /** The reader's own text, if an earlier release has rewritten it. Nothing else holds a copy. */
   readonly original: string | null;
   /** Whether the storage is blocked or full. */
   readonly isRefused: boolean;
@@ -24,7 +22,6 @@ export interface FileState {
 interface StoredFile {
   /** Null while it is the starter, so that a reader who has not begun gets an updated starter. */
   readonly source: string | null;
-  readonly namesVersion: string | null;
   readonly original: string | null;
   /** The fingerprint of the saved text that `source` replaced. */
   readonly parent: string;
@@ -69,12 +66,12 @@ export class SavedFile {
     return () => this.listeners.delete(listener);
   };
 
-  edit(change: Partial<Pick<FileState, 'text' | 'namesVersion' | 'original'>>): void {
+  edit(text: string): void {
     const stored = readRecord<StoredFile>(fileKeyOf(this.lab.folder));
-    const { text } = this.stateOf(stored);
+    const savedText = this.stateOf(stored).text;
     // The event may still be queued, and a page in the back/forward cache gets none.
-    const unseen = 'source' in stored && text !== this.base ? text : null;
-    const state = { ...this.state, ...change, rival: this.state.rival ?? unseen };
+    const unseen = 'source' in stored && savedText !== this.base ? savedText : null;
+    const state = { ...this.state, text, rival: this.state.rival ?? unseen };
     this.hasOwnEdits = true;
     if (state.rival === null) this.save(state);
     else this.publish(state);
@@ -99,9 +96,9 @@ export class SavedFile {
   }
 
   private save(state: FileState): void {
-    const { text, namesVersion, original } = state;
+    const { text, original } = state;
     const source = text === this.lab.starter ? null : text;
-    const stored: StoredFile = { source, namesVersion, original, parent: fingerprintOf(this.base) };
+    const stored: StoredFile = { source, original, parent: fingerprintOf(this.base) };
     const isSaved = updateRecord(fileKeyOf(this.lab.folder), stored);
     if (isSaved) this.base = text;
     this.publish({ ...state, isRefused: !isSaved });
@@ -112,9 +109,8 @@ export class SavedFile {
     for (const listener of this.listeners) listener();
   }
 
-  private stateOf({ source, namesVersion = null, original = null }: Partial<StoredFile>): FileState {
-    const { starter, namesVersion: current } = this.lab;
-    const file = typeof source === 'string' ? { text: source, namesVersion } : { text: starter, namesVersion: current };
-    return { ...file, original, isRefused: false, rival: null };
+  private stateOf({ source, original = null }: Partial<StoredFile>): FileState {
+    const text = typeof source === 'string' ? source : this.lab.starter;
+    return { text, original, isRefused: false, rival: null };
   }
 }

@@ -33,7 +33,7 @@ export default function Playground(): ReactNode {
   const setQuery = useSetQuery();
   const startOver = (): void => {
     const isPaused = exercises.get(link.exercise ?? '')?.isPaused ?? false;
-    const fresh = { ...link, knowsAllHosts: true, actions: [], atMs: 0, isPaused };
+    const fresh = { ...link, actions: [], atMs: 0, isPaused };
     setQuery(writePlaygroundLink(fresh));
     setStart({ link: fresh, problem: null });
     setRunCount(runCount + 1);

@@ -138,7 +138,7 @@ test('calls succeed during a ZooKeeper outage', async () => {
 });
 
 test('failures without a cooldown', async () => {
-  const options = { strategy: 'random', restMs: 0 } as const;
+  const options = { strategy: 'random', cooldownMs: 0 } as const;
   const { failed } = await runLoad(await startServer(), { trouble: 'crashes', options });
   expect(STALE_LIST).toContain(`>${failed}<`);
 });

@@ -288,11 +288,9 @@ test.each([
   const change = new ReconfigCoordinator(
     { ...member, designateLeader: (id) => designated.push(id) },
     { synced },
+    () => new Map([[serverId(2n), zxid(0x1_0000_0000n + acked)]]),
     () => {},
   );
-  change.onAck(serverId(1n), zxid(0x1_0000_0006n));
-  change.removeLearner(serverId(1n));
-  for (const counter of [acked, 1n]) change.onAck(serverId(2n), zxid(0x1_0000_0000n + counter));
   member.membership.propose(parseQuorum(`${line(1)}\n${line(2)}\nversion=100000005`, 'the proposal'));
   change.onCommit(zxid(0x1_0000_0005n));
   expect(designated).toEqual(expected);
@@ -378,7 +376,12 @@ describe('a reconfiguration is rejected', () => {
     const ensemble = await ReconfigurableEnsemble.start({ observers: 1 });
     const { member } = ensemble.member(3).peer ?? expect.unreachable();
     const synced = [1n, 2n, 4n].map((id) => ({ id: serverId(id), isFollower: true }));
-    const change = new ReconfigCoordinator(member, { synced }, () => {});
+    const change = new ReconfigCoordinator(
+      member,
+      { synced },
+      () => new Map(),
+      () => {},
+    );
     const request = { joiningServers: line(4), leavingServers: '1,2', newMembers: null, curConfigId: -1n };
     expect(() => change.prepare(request, zxid(0x1_0000_0009n))).toThrow('NewConfigNoQuorum');
   });

@@ -5,13 +5,13 @@ import { chmodSync, chownSync, mkdirSync, readFileSync, statSync, symlinkSync, w
 import { hostname } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import fc from 'fast-check';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readEnvFile } from '#07-standalone-startup/config/env-file.js';
 import type { Environment } from '#07-standalone-startup/config/jvm-flags.js';
 import { findShells, type Shells } from '#commands/jvm-environment/source-scripts.node.js';
 import { loadJvmProperties } from '#commands/jvm-environment.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
-import { testDirectory } from '#tests/harness/temp-directories.node.js';
+import { enterDirectory, testDirectory } from '#tests/harness/temp-directories.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const installed = findShells(process.env);
@@ -19,20 +19,13 @@ const LOGIN = 'zookeeper.sessionRequireClientSASLAuth';
 const FLAG = `-D${LOGIN}=true`;
 const REQUIRED = { values: { [LOGIN]: 'true' }, warnings: [] };
 
-function configDirWith(files: Record<string, string>): string {
+function configDirWith(files: Record<string, string | Buffer>): string {
   const dir = testDirectory();
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(dir, name)), { recursive: true });
     writeFileSync(join(dir, name), text);
   }
   return dir;
-}
-
-/** For a path in a flag, which cannot have a space. */
-function enter(dir: string): void {
-  const previous = process.cwd();
-  process.chdir(dir);
-  onTestFinished(() => process.chdir(previous));
 }
 
 function load(
@@ -80,14 +73,13 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     `here() { dirname "\${BASH_SOURCE[1]}"; }; . "$(here)/more.sh"`,
     `D=$(dirname "\${BASH_SOURCE[0]}")\r\n[ -f "$D/more.sh" ] && . "$D/more.sh"\r\n`,
     '\ufeff. "$(dirname "$BASH_SOURCE")/more.sh"',
-    Buffer.from(`\ufeffJVMFLAGS=${FLAG}\r\n`, 'utf16le').toString(),
     `JVMFLAGS=${FLAG}\nshopt -s extglob\ncase a in +(a)) false; esac`,
     'cd "$ZOOKEEPER_PREFIX"; JVMFLAGS=@flags',
     `JMXLOCALONLY="true ${FLAG}"`,
     '. "$(dirname "$BASH_SOURCE")/more.sh"',
     '. "$ZOOBINDIR/../conf/more.sh"',
     'JVMFLAGS=$(cat "$ZOOKEEPER_PREFIX/flags")',
-    'JVMFLAGS=@$ZOOKEEPER_PREFIX/flags',
+    'export JDK_JAVA_OPTIONS=\\"@$ZOOKEEPER_PREFIX/flags\\"',
   ])('%j requires a login', (text) => {
     const root = configDirWith({
       'conf/java.env': text,
@@ -257,7 +249,7 @@ test("finds Debian's defaults, and a java.env to which zookeeper-env.sh points",
 });
 
 test('reads options files and ZOO_DATADIR_AUTOCREATE_DISABLE', () => {
-  enter(configDirWith({ args: '# -Dz=1\n-Da="x #\\\n  y\\\\" -Db=2 # -Db=3', options: "-Dc='x y'" }));
+  enterDirectory(configDirWith({ args: '# -Dz=1\n-Da="x #\\\n  y\\\\" -Db=2 # -Db=3', options: "-Dc='x y'" }));
   const environment = {
     JVMFLAGS: '@args',
     KAFKA_HEAP_OPTS: '-XX:VMOptionsFile=options',
@@ -291,8 +283,34 @@ test.each([`"${FLAG}"`, `"-Xmx1g ${FLAG}"`, `–${FLAG.slice(1)}`])(
   },
 );
 
+describe.each<[string, (text: string) => Buffer]>([
+  ['UTF-8', (text) => Buffer.from(`\ufeff${text}`)],
+  ['UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
+  ['big-endian UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
+])('in %s with a byte order mark', (_, encode) => {
+  const expected = { values: { a: 'Jürgen' }, warnings: [] };
+
+  test('a script is read', () => {
+    expect(load(configDirWith({ 'java.env': encode('JVMFLAGS="-Da=Jürgen"\r\n') }))).toEqual(expected);
+  });
+
+  test('an options file is read', () => {
+    enterDirectory(configDirWith({ 'jvm.args': encode('-Da=Jürgen\r\n') }));
+    expect(load(null, { JVMFLAGS: '@jvm.args' })).toEqual(expected);
+  });
+});
+
+test('a script may have a Latin-1 comment', () => {
+  expect(load(configDirWith({ 'java.env': Buffer.from(`# für uns\nJVMFLAGS=${FLAG}`, 'latin1') }))).toEqual(REQUIRED);
+});
+
+test('a script in UTF-16 without a byte order mark prevents startup', () => {
+  const dir = configDirWith({ 'java.env': Buffer.from(`JVMFLAGS=${FLAG}`, 'utf16le') });
+  expect(() => load(dir)).toThrow('java.env has a NUL character');
+});
+
 test.each([Buffer.from(FLAG, 'utf16le').toString(), '@other'])('the options file %j prevents startup', (args) => {
-  enter(configDirWith({ 'jvm.args': args }));
+  enterDirectory(configDirWith({ 'jvm.args': args }));
   expect(() => load(null, { JVMFLAGS: '@jvm.args' })).toThrow('jvm.args');
 });
 

@@ -1,4 +1,4 @@
-/** Loads the TypeScript compiler into a worker. The type check and the migration share this download. */
+/** Loads the TypeScript compiler into a worker. */
 import { download } from '../../download';
 import { ModuleLoader } from '../runtime/module-loader';
 import type { CompilerBundle, SourceFiles } from './protocol';

@@ -3,7 +3,7 @@ import { transform } from 'sucrase';
 import type { CheckHost } from '../../../../labs/runner/checks/host';
 import type { SourceLocation } from '../../../../labs/runner/grading/result';
 import { labModuleOf } from '../../../../labs/runner/manifest';
-import { moduleOf, sourcePathOf } from '../../../../labs/runner/migration/modules';
+import { moduleOf, sourcePathOf } from '../../../../labs/runner/modules';
 import { ALL_CHECKS, type CheckSelection, type RunEvent } from '../../../../labs/runner/sandbox/protocol';
 import type { WorkerRequest, WorkerResponse } from '../../components/simulation/requests';
 import { ENTRY_POINTS, type LabProgram, learnerPathOf, type Modules } from './library';

@@ -27,7 +27,7 @@ describe('generated files are up to date (to regenerate one, run the command in 
   });
 
   it('every generated file in records/ has a .jute source', () => {
-    const committed = readdirSync(join(CHAPTER, 'records')).filter((name) => !name.endsWith('.test.ts'));
+    const committed = readdirSync(join(CHAPTER, 'records')).filter((name) => name.endsWith('.ts'));
     expect(committed.sort()).toEqual(files.map((file) => file.name).sort());
   });
 

@@ -1,15 +1,6 @@
 /** Tests of `zoowalk files repair` on files written by Apache's server. */
 
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
@@ -113,31 +104,6 @@ test('reports data loss if it has to start from a corrupt snapshot', async () =>
   const json = await runFilesCommand(['repair', data, '--dry-run', '--past-damage', '--json']);
   expect(JSON.parse(json.out[0] ?? '')).toMatchObject({ completeZxid: null, lastZxid: '0x1b' });
 });
-
-test.each([
-  ['an intact directory', () => {}, [], 0],
-  ['a corrupt log', corruptLog, [], 1],
-  ['a corrupt log with --past-damage --json', corruptLog, ['--past-damage', '--json'], 1],
-  ['an unknown option', () => {}, ['--unknown'], 1],
-])('the alias mend has the same output, exit code and files as repair for %s', async (_, prepare, options, status) => {
-  prepare();
-  const run = async (subcommand: string) => {
-    const target = join(tempDir, subcommand);
-    const result = await runFilesCommand([subcommand, data, '--into', target, ...options]);
-    return { ...result, files: existsSync(target) ? readFilesUnder(target) : null };
-  };
-  const expected = await run('repair');
-  expect(expected.status).toBe(status);
-  expect(await run('mend')).toEqual(expected);
-});
-
-/** Returns the contents of all files under `dir`, keyed by relative path. */
-function readFilesUnder(dir: string): Record<string, Buffer> {
-  const names = readdirSync(dir, { recursive: true, encoding: 'utf8' }).filter((name) =>
-    statSync(join(dir, name)).isFile(),
-  );
-  return Object.fromEntries(names.map((name) => [name, readFileSync(join(dir, name))]));
-}
 
 describeWithPeers([peers.apacheServer], 'a repaired data directory', () => {
   test("can be loaded by Apache's server", async () => {

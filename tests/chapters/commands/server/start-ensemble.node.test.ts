@@ -87,7 +87,7 @@ test('status lists a local session, and expireSession expires it by its ID', asy
 test('leader() rejects when there is no quorum', async () => {
   await using zoo = await startEnsemble(3, QUIET);
   await zoo.members[0]?.kill();
-  await zoo.members[1]?.cutOff(); // the deprecated alias of isolate
+  await zoo.members[1]?.isolate();
   await expect(zoo.leader()).rejects.toThrow('no quorum: a leader needs 2 of 3 members, but only 1 is reachable');
 });
 

@@ -1,30 +1,25 @@
 /** Tests of the shell features that go beyond Apache's shell, run in process. */
 import type { Buffer } from 'node:buffer';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
 import { Shell } from '#commands/shell/shell.js';
 import { proves } from '#tests/harness/proves.js';
+import { enterDirectory } from '#tests/harness/temp-directories.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 let server: RunningServer;
-let directory: string;
 const [stdout, stderr]: [string[], string[]] = [[], []];
 
 beforeAll(async () => {
   server = await startServer({ port: 0 });
-  directory = mkdtempSync(join(tmpdir(), 'zoowalk-shell-'));
 });
-afterAll(async () => {
-  await server.close();
-  rmSync(directory, { recursive: true, force: true });
-});
+afterAll(() => server.close());
 beforeEach(() => {
+  enterDirectory();
   for (const lines of [stdout, stderr]) lines.length = 0;
 });
 
@@ -95,7 +90,7 @@ test('tree prints a subtree and marks unreadable nodes', async () => {
 
 test('a subtree can be exported and then imported at another path', async () => {
   const shell = await open();
-  const file = join(directory, 'payout.jsonl');
+  const file = 'payout.jsonl';
   await execute(shell, 'create /payout batch=7', 'create /payout/config', 'create -e /payout/leader w1');
   await execute(
     shell,
@@ -129,7 +124,7 @@ test('a subtree can be exported and then imported at another path', async () => 
 
 test('a failed export keeps the old file, and an import without -f keeps existing data', async () => {
   const shell = await open();
-  const file = join(directory, 'all.jsonl');
+  const file = 'all.jsonl';
   await execute(shell, 'create /all', `connect ${server.connectString}/all`, 'create /a old', `export / ${file}`);
   await execute(shell, `export /typo ${file}`, 'set /a new', `import ${file}`);
   expect(stderr.at(-1)).toContain('/a already exists');
@@ -141,7 +136,7 @@ test.each([
   ['ann', 'addauth digest ann:secret'],
 ])('%s can import children under a node whose ACL forbids creates', async (name, authCommand) => {
   const shell = await open();
-  const [file, reexportFile] = [join(directory, `${name}.jsonl`), join(directory, `${name}-again.jsonl`)];
+  const [file, reexportFile] = [`${name}.jsonl`, `${name}-again.jsonl`];
   const text = `{"path":"/${name}","data":"","acl":["world:anyone:r"]}\n{"path":"/${name}/a","data":"x"}\n`;
   writeFileSync(file, text);
   await execute(shell, authCommand, `import ${file}`, `export /${name} ${reexportFile}`);
@@ -150,7 +145,7 @@ test.each([
 
 test('export and import warn about masked password hashes and lost sequence counters', async () => {
   const shell = await open();
-  const file = join(directory, 'lacking.jsonl');
+  const file = 'lacking.jsonl';
   await execute(shell, 'create /hidden x world:anyone:r,digest:ann:hash=:cdrwa', `export /hidden ${file}`);
   expect(stderr.at(-2)).toContain('/hidden: the password hash is masked');
   await execute(shell, `import ${file} /locked`);
@@ -164,7 +159,7 @@ test.each(['{"path":"/else/a","data":""}', '{"path":"/w2/a","data":"","acl":7}',
   'nothing is imported from a file that contains %s',
   async (line) => {
     const shell = await open();
-    const file = join(directory, 'wrong.jsonl');
+    const file = 'wrong.jsonl';
     writeFileSync(file, `{"path":"/w2","data":""}\n${line}\n`);
     expect(await execute(shell, `import ${file}`, 'ls /w2')).toEqual([]);
     expect(stderr[0]).toContain(`${file}, line 2`);
@@ -182,7 +177,7 @@ test.each([
   ['set /stop x', '/stop', 'Interrupted, but the command had finished.'],
 ])('%s stops when it is interrupted, and reports its changes', async (line, request, report) => {
   const shell = await open();
-  const file = join(directory, 'stop.jsonl');
+  const file = 'stop.jsonl';
   await execute(shell, 'create /stop', 'create /stop/a', 'create /stop/a/b', `export /stop ${file}`);
   await beforeRequest(shell, request, () => shell.interrupt());
   await execute(shell, line.replace('FILE', file));
@@ -200,7 +195,7 @@ test.each(['ls -R', 'tree'])('%s ends when the output is closed, and succeeds', 
 
 test('a closed output does not end a recursive write', async () => {
   const shell = await open();
-  const file = join(directory, 'unread.jsonl');
+  const file = 'unread.jsonl';
   await execute(shell, 'create /unread', 'create /unread/a', 'create /unread/a/b');
   await beforeRequest(shell, '/unread/a', () => shell.closeOutput());
   await execute(shell, `export /unread ${file}`, 'deleteall /unread', `import ${file}`);
@@ -240,11 +235,11 @@ test.each([
   ['export / FILE', [...denied('/b', '/c'), 'FILE was not written.']],
   ['setAcl -R / world:anyone:r', [...denied('/a', '/c'), 'Changed the ACL of 7 nodes. Skipped 2 nodes.']],
   ['deleteall /', denied('/b', '/c')],
-  ['rmr /d', [...denied('/d/x'), 'Node not empty: /d', 'Deleted 1 node. Skipped 2 nodes.']],
+  ['deleteall /d', [...denied('/d/x'), 'Node not empty: /d', 'Deleted 1 node. Skipped 2 nodes.']],
   ['import -f FILE', [...denied('/a', '/a/x'), 'Imported 1 node. Skipped 2 nodes.']],
 ])('%s below a chroot names each node that it skips, and fails', async (line, errors) => {
   const shell = await open();
-  const [file, root] = [join(directory, 'skip.jsonl'), `/skip-${line.split(' ')[0]}`];
+  const [file, root] = ['skip.jsonl', `/skip-${line.split(' ')[0]}`];
   writeFileSync(file, ['/', '/a', '/a/x', '/zookeeper'].map((path) => `{"path":"${path}","data":""}\n`).join(''));
   await execute(shell, `create ${root}`, `connect ${server.connectString}${root}`, 'create /a x world:anyone:r');
   await execute(shell, 'create /b', 'create /b/x', 'setAcl /b world:anyone:a', 'create /c x world:anyone:c');
@@ -256,7 +251,7 @@ test.each([
 
 test("a copy between chroots includes the root's data and a node named zookeeper", async () => {
   const shell = await open();
-  const file = join(directory, 'chroot.jsonl');
+  const file = 'chroot.jsonl';
   await execute(shell, 'create /from top', 'create /from/zookeeper z', 'create /empty', 'create /used mine');
   await execute(shell, `connect ${server.connectString}/from`, `export / ${file}`, 'setquota -n 5 /zookeeper');
   expect([stderr.at(-1), shell.exitCode]).toEqual([expect.stringContaining('is outside the chroot /from'), 1]);
@@ -301,7 +296,7 @@ test.each([
   ['{"base64":"a"}', 'not valid base64'],
 ])('%s is refused before anything changes', async (input, error) => {
   const shell = await open();
-  const file = join(directory, 'value.jsonl');
+  const file = 'value.jsonl';
   writeFileSync(file, `{"path":"/v","data":"new"}\n{"path":"/v/a","data":${input}}\n`);
   await execute(shell, 'create /v old', /^\w/.test(input) ? input : `import -f ${file}`);
   expect([stderr.at(-1), shell.exitCode]).toEqual([expect.stringContaining(error), 1]);
@@ -317,7 +312,7 @@ async function expectSuccess(shell: Shell, line: string, warning: string | null)
   const path = `/node${nodeCount++}`;
   await execute(shell, `create ${path} old`);
   stderr.length = 0;
-  await execute(shell, line.replace('@', path).replace('FILE', join(directory, 'surplus.jsonl')));
+  await execute(shell, line.replace('@', path).replace('FILE', 'surplus.jsonl'));
   const warnings = stderr.filter((each) => each.startsWith('Warning: '));
   expect([warnings, shell.exitCode]).toEqual([warning === null ? [] : [expect.stringContaining(warning)], 0]);
   return path;

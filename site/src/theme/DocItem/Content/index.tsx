@@ -12,14 +12,12 @@ import { CAPSTONE, EVENING, labStep } from '@site/src/routes/steps';
 import { useProgress } from '@site/src/routes/use-progress';
 import Content from '@theme-original/DocItem/Content';
 import type { ComponentProps, ReactNode } from 'react';
-import { useMovedSections } from './use-moved-sections';
 
 type Props = ComponentProps<typeof Content>;
 
 export default function DocItemContent(props: Props): ReactNode {
-  const { chapter, part, editor, step, movedSections = {} } = useDerivedFrontMatter();
+  const { chapter, part, editor, step } = useDerivedFrontMatter();
   const { chosen } = useProgress();
-  useMovedSections(movedSections);
   return (
     <>
       {step === EVENING ? <EveningProgress /> : step && chosen && <RouteStatus route={chosen} stepId={step} />}
