@@ -77,7 +77,7 @@ export async function warmUp<Load>(
 export async function waitUntilIdle(pids: readonly number[]): Promise<void> {
   const endMs = performance.now() + IDLE_TIMEOUT_MS;
   const totalCpuSeconds = (): number => cpuSecondsOf(pids) ?? 0;
-  for (let before = totalCpuSeconds(); performance.now() < endMs; ) {
+  for (let before = totalCpuSeconds(); performance.now() < endMs;) {
     await sleep(IDLE_POLL_INTERVAL_MS);
     const now = totalCpuSeconds();
     if ((now - before) / (IDLE_POLL_INTERVAL_MS / 1000) < IDLE_CORES) return;

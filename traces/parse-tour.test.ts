@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { parseTour } from './parse-tour.js';
@@ -50,8 +50,8 @@ test('line endings make no difference', () => {
   expect(parse(TEXT.replaceAll('\n', '\r\n'))).toEqual(parse(TEXT));
 });
 
-test('any text that is quoted as YAML requires is read unchanged', () => {
-  fc.assert(
+test('any text that is quoted as YAML requires is read unchanged', async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.integer().map(String), (title, setting) => {
       const tour = { title, setting, steps: [] };
       expect(parse(stringify(tour))).toEqual(tour);
@@ -59,8 +59,8 @@ test('any text that is quoted as YAML requires is read unchanged', () => {
   );
 });
 
-test('a typo anywhere leaves a valid tour, or an error with the file and the line', () => {
-  fc.assert(
+test('a typo anywhere leaves a valid tour, or an error with the file and the line', async () => {
+  await fc.assert(
     fc.property(fc.nat(TEXT.length), fc.nat(8), fc.string({ maxLength: 3 }), (offset, removed, typed) => {
       try {
         parse(TEXT.slice(0, offset) + typed + TEXT.slice(offset + removed));

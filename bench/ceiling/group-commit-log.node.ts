@@ -76,7 +76,7 @@ export class GroupCommitLog {
 export function openLogFile(path: string): LogFile {
   const fd = openSync(path, 'w');
   const zeros = Buffer.alloc(PAGE_BYTES);
-  for (let filled = 0; filled < FILE_BYTES; ) filled += writeSync(fd, zeros);
+  for (let filled = 0; filled < FILE_BYTES;) filled += writeSync(fd, zeros);
   fdatasyncSync(fd);
   let position = 0;
   return {

@@ -233,7 +233,7 @@ export class LoadSession {
 
   private recordLatencies(replyCount: number, nowMs: number): void {
     const { counts, groupSizes } = this;
-    for (let remaining = replyCount; remaining > 0; ) {
+    for (let remaining = replyCount; remaining > 0;) {
       const waiting = groupSizes[this.oldestGroup] as number;
       const completed = Math.min(remaining, waiting);
       if (counts.recording) {

@@ -184,7 +184,7 @@ async function openSessionWithFakeServer(
     const parser = new FrameParser(1000);
     let opened = false;
     socket.on('error', () => {});
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       const xids: number[] = [];
       parser.push(chunk);
       while (parser.next()) {

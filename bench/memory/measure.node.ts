@@ -147,7 +147,7 @@ export class IdleSession {
       });
     });
     this.opened.catch(() => {});
-    this.socket.on('data', (chunk) => this.read(chunk));
+    this.socket.on('data', (chunk: Buffer) => this.read(chunk));
     this.socket.write(connectFrame());
   }
 

@@ -55,7 +55,7 @@ function openSession(port: number, onOpened: () => void): Socket {
   const parser = new FrameParser(1024);
   socket.once('connect', () => socket.write(connectFrame()));
   socket.on('error', () => socket.destroy());
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     try {
       parser.push(chunk);
       const hasResponse = parser.next();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { DataNode } from '#01-data-model/data-node.js';
@@ -23,8 +23,8 @@ const EXTENDED = { extendedTypes: true };
 const apply = (tree: DataTree, { header, body }: Transaction) => applyTxn(tree, header, body);
 
 describe('a sequence of transactions', () => {
-  test('produces the same tree as the reference model after every transaction', () => {
-    fc.assert(
+  test('produces the same tree as the reference model after every transaction', async () => {
+    await fc.assert(
       fc.property(fc.array(operationArbitrary, { maxLength: 40 }), (operations) => {
         const model = new ModelTree();
         const tree = DataTree.fresh(EXTENDED);
@@ -55,7 +55,7 @@ class FuzzySnapshot {
 
   /** Copies up to `count` more nodes, parents before children. */
   advance(count: number): void {
-    for (let i = 0; i < count; ) {
+    for (let i = 0; i < count;) {
       const path = this.pendingPaths.pop();
       if (path === undefined) return;
       const node = this.tree.get(path);
@@ -113,9 +113,9 @@ describe('a fuzzy snapshot', () => {
   const closeSession: ModelOperation = { does: 'closeSession', client: 0 };
   const ephemeral: ModelNodeKind = { ephemeralOf: 0 };
 
-  test('plus a replay of the later transactions reproduces the tree, even if it already contains some of them', () => {
+  test('plus a replay of the later transactions reproduces the tree, even if it already contains some of them', async () => {
     const later = fc.array(fc.tuple(operationArbitrary, fc.constantFrom(0, 0, 0, 1, 2)), { maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operationArbitrary, { maxLength: 20 }), later, fc.nat(4), (before, during, firstCount) => {
         const run = new Run();
         run.execute(...before);

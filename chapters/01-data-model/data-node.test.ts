@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DataNode, newStat, SHORT_DATA_BYTES } from '#01-data-model/data-node.js';
 import { nodeDigest, TreeDigest } from '#01-data-model/digest/tree-digest.js';
@@ -65,9 +65,9 @@ const statOf = (node: DataNode): StatPersisted => {
 };
 const bufferOf = (data: Uint8Array | null): Buffer | null => (data === null ? null : Buffer.from(data));
 
-test('a node returns the stat and data that were set last, and does not affect other nodes', () => {
+test('a node returns the stat and data that were set last, and does not affect other nodes', async () => {
   const change = fc.record({ index: fc.nat(9), stat: anyStat, data: anyData });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 40 }), (changes) => {
       const nodes = Array.from({ length: 10 }, () => nodeAt('/payout'));
       const expected: { stat: StatPersisted; data: Buffer | null }[] = nodes.map((node) => ({
@@ -89,8 +89,8 @@ test('a node returns the stat and data that were set last, and does not affect o
   );
 });
 
-test("a node's digest does not depend on its memory layout", () => {
-  fc.assert(
+test("a node's digest does not depend on its memory layout", async () => {
+  await fc.assert(
     fc.property(anyStat, anyData, (stat, data) => {
       const digest = new TreeDigest();
       const node = new DataNode(bufferOf(data), 1, stat);

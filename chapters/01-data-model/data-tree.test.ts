@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { DataNode, newStat } from '#01-data-model/data-node.js';
 import { DataTree, type TreeListener } from '#01-data-model/data-tree.js';
@@ -285,10 +285,10 @@ test('countDescendants counts every node below a path', () => {
   ]);
 });
 
-test("every node knows its subtree's size after any creates, changes and deletes", () => {
+test("every node knows its subtree's size after any creates, changes and deletes", async () => {
   const paths = fc.array(fc.constantFrom('/a', '/b'), { minLength: 1, maxLength: 3 }).map((names) => names.join(''));
   const steps = fc.tuple(fc.constantFrom('create', 'create', 'set', 'delete'), paths, fc.constantFrom(0, 3, 5000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(steps, { size: 'medium' }), (changes) => {
       const builder = new TreeBuilder();
       const { tree } = builder;

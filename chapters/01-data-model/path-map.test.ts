@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PathMap } from '#01-data-model/path-map.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
@@ -39,8 +39,8 @@ class MapPair {
   }
 }
 
-test('behaves like a Map, including iteration order', () => {
-  fc.assert(
+test('behaves like a Map, including iteration order', async () => {
+  await fc.assert(
     fc.property(stepsArbitrary, stepsArbitrary, (mixed, later) => {
       const maps = new MapPair();
       for (const step of mixed) maps.apply(step);
@@ -57,8 +57,8 @@ test('behaves like a Map, including iteration order', () => {
   );
 });
 
-test('iterates like a Map while entries are added and deleted', () => {
-  fc.assert(
+test('iterates like a Map while entries are added and deleted', async () => {
+  await fc.assert(
     fc.property(stepsArbitrary, fc.integer({ min: 1, max: 8 }), (steps, stepsBetween) => {
       const maps = new MapPair();
       for (let key = 0; key < KEYS; key += 2) maps.apply({ key, isDelete: false });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parentPath } from '#01-data-model/znode/node-path.js';
 import { WatchManager, WatchMode } from '#02-watch/watch-manager.js';
@@ -118,7 +118,7 @@ describe('removing', () => {
 
 type Action = readonly [operation: 'add' | 'remove' | 'change' | 'close', path: string, watcher: number, modes: number];
 
-test('any sequence of operations matches a model that is a list of (path, watcher, mode)', () => {
+test('any sequence of operations matches a model that is a list of (path, watcher, mode)', async () => {
   const path = fc.constantFrom('/', '/a', '/a/a', '/a/a/a', '/b');
   const action: fc.Arbitrary<Action> = fc.tuple(
     fc.constantFrom('add', 'add', 'remove', 'change', 'change', 'close'),
@@ -126,7 +126,7 @@ test('any sequence of operations matches a model that is a list of (path, watche
     fc.nat(2),
     fc.integer({ min: 1, max: 7 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action), (actions) => {
       const manager = new WatchManager();
       const watchers = [new WatchRecorder(), new WatchRecorder(), new WatchRecorder()];

@@ -107,7 +107,7 @@ export class WatchManager {
   watchersOf(path: string): Set<Watcher> {
     const watchers = new Set(this.watchTable.get(path)?.keys());
     if (this.recursiveCount === 0) return watchers;
-    for (let ancestor = path; ancestor !== '/'; ) {
+    for (let ancestor = path; ancestor !== '/';) {
       ancestor = parentPath(ancestor);
       for (const [watcher, modes] of this.watchTable.get(ancestor) ?? []) {
         if (recursiveBit(modes) === 1) watchers.add(watcher);

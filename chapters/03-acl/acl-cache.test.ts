@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { AclCache, OPEN_UNSAFE_ACL_ID } from '#03-acl/acl-cache.js';
 import type { ACL } from '#05-jute/records/data.js';
@@ -22,7 +22,7 @@ describe('ACLs', () => {
     expect(cache.acquire([...ALICE, ...BOB])).not.toBe(cache.acquire([...BOB, ...ALICE]));
   });
 
-  test('get distinct ids whatever characters their identities contain', () => {
+  test('get distinct ids whatever characters their identities contain', async () => {
     const cache = new AclCache();
     const lists = [
       [entry(31, 'digest', 'a'), entry(31, 'world', 'anyone')],
@@ -37,7 +37,7 @@ describe('ACLs', () => {
     expect(new Set(lists.map((acl) => cache.acquire(acl))).size).toBe(lists.length);
     const text = fc.oneof(fc.string(), fc.constantFrom(' ', ':', '1', '1:', '\n', '-'));
     const list = fc.array(fc.tuple(fc.nat(31), text, text), { maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(list, list, (first, second) => {
         const isEqual = JSON.stringify(first) === JSON.stringify(second);
         const use = (tuples: typeof first) => fresh.acquire(tuples.map((tuple) => entry(...tuple)));
@@ -130,9 +130,9 @@ describe('a restored cache', () => {
   });
 });
 
-test('after any sequence of acquires and releases, ids in use resolve correctly and unused ACLs are evicted', () => {
+test('after any sequence of acquires and releases, ids in use resolve correctly and unused ACLs are evicted', async () => {
   const lists: (ACL[] | null)[] = [null, ALICE, BOB, [], [...ALICE, ...BOB]];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.boolean(), fc.nat(lists.length - 1))), (actions) => {
       const cache = new AclCache();
       const used: [number, number][] = [];

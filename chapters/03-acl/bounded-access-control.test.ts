@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { AccessControl, type AccessSettings } from '#03-acl/access-control.js';
 import { type AuthProvider, ipProvider, saslProvider } from '#03-acl/auth-providers.js';
@@ -38,7 +38,7 @@ const readers = (count: number, id: (index: number) => Id): ACL[] =>
   listOf(count, (i) => ({ perms: Perms.read, id: id(i) }));
 
 describe('a permission check', () => {
-  test('gives the same result as a scan of the whole list', () => {
+  test('gives the same result as a scan of the whole list', async () => {
     const settings = settingsWith(saslProvider('b'), prefixProvider());
     const [plain, bounded] = [new AccessControl(settings), new BoundedAccessControl(settings)];
     const address = fc.constantFrom(
@@ -65,7 +65,7 @@ describe('a permission check', () => {
       ),
     });
     const client = fc.array(fc.oneof(named, address.map(asIp)), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(entry, { maxLength: 20, size: 'max' }), fc.array(client), (acl, clients) => {
         for (const identities of clients) {
           for (const requiredPerms of [Perms.read, Perms.write, Perms.read | Perms.admin]) {

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   ArchiveError,
@@ -135,8 +135,8 @@ describe('the encoding', () => {
     proves('JU-01', 'JU-03');
   });
 
-  test('any sequence of values round-trips', () => {
-    fc.assert(
+  test('any sequence of values round-trips', async () => {
+    await fc.assert(
       fc.property(items, (list) => {
         const archive = new BinaryInputArchive(writeAll(list));
         for (const { value, read } of list) expect(read(archive)).toEqual(value);
@@ -146,8 +146,8 @@ describe('the encoding', () => {
     proves('JU-01');
   });
 
-  test('does not depend on the initial capacity', () => {
-    fc.assert(
+  test('does not depend on the initial capacity', async () => {
+    await fc.assert(
       fc.property(items, fc.integer({ min: 0, max: 64 }), (list, capacityBytes) => {
         expect(writeAll(list, capacityBytes)).toEqual(writeAll(list, 4096));
       }),
@@ -232,8 +232,8 @@ describe('decoding', () => {
 });
 
 describe('truncated input', () => {
-  test('is an error at any truncation point, and nothing past the end is read', () => {
-    fc.assert(
+  test('is an error at any truncation point, and nothing past the end is read', async () => {
+    await fc.assert(
       fc.property(items, fc.integer({ min: 1, max: 1000 }), (list, missing) => {
         const complete = writeAll(list);
         fc.pre(missing <= complete.length);

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { FrameLengthError, FrameParser } from '#06-network-protocol/framing.js';
 import { proves } from '#tests/harness/proves.js';
@@ -45,8 +45,8 @@ const chunkLengths = fc.array(fc.oneof(fc.integer({ min: 0, max: 8 }), fc.intege
 });
 
 describe('frames', () => {
-  test('are reassembled wherever the stream is split', () => {
-    fc.assert(
+  test('are reassembled wherever the stream is split', async () => {
+    await fc.assert(
       fc.property(bodies, chunkLengths, (sent, lengths) => {
         const stream = Buffer.concat(sent.map(frame));
         expect(parse(split(stream, lengths))).toEqual(sent.map((body) => Buffer.from(body)));
@@ -70,8 +70,8 @@ describe('frames', () => {
     expect([parser.start, parser.end]).toEqual([4, 9]);
   });
 
-  test('a reader may stop early and resume with the next chunk', () => {
-    fc.assert(
+  test('a reader may stop early and resume with the next chunk', async () => {
+    await fc.assert(
       fc.property(bodies, chunkLengths, fc.array(fc.integer({ min: 0, max: 3 })), (sent, lengths, stops) => {
         const parser = new FrameParser(MAX_FRAME_BYTES);
         const found: Buffer[] = [];

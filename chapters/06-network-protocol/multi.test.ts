@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ArchiveError, BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { ACL, Stat } from '#05-jute/records/data.js';
@@ -76,8 +76,8 @@ function responseBytes(results: readonly MultiResult[]): Buffer {
 const END = 'ffffffff01ffffffff';
 
 describe('a multi request', () => {
-  test('round-trips', () => {
-    fc.assert(
+  test('round-trips', async () => {
+    await fc.assert(
       fc.property(fc.oneof(fc.array(writeStep), fc.array(readStep)), (steps) => {
         const archive = new BinaryInputArchive(requestBytes(steps));
         expect(readMultiRequest(archive)).toEqual(steps);
@@ -113,8 +113,8 @@ describe('a multi request', () => {
     expect(() => readMultiRequest(new BinaryInputArchive(archive.bytes()))).toThrow(MultiTypeError);
   });
 
-  test('that is truncated at any point is an error', () => {
-    fc.assert(
+  test('that is truncated at any point is an error', async () => {
+    await fc.assert(
       fc.property(fc.array(writeStep, { maxLength: 4 }), fc.nat(), (steps, at) => {
         const bytes = requestBytes(steps);
         const archive = new BinaryInputArchive(bytes.subarray(0, at % bytes.length));
@@ -125,8 +125,8 @@ describe('a multi request', () => {
 });
 
 describe('a multi response', () => {
-  test('round-trips', () => {
-    fc.assert(
+  test('round-trips', async () => {
+    await fc.assert(
       fc.property(fc.array(result), (results) => {
         const archive = new BinaryInputArchive(responseBytes(results));
         expect(readMultiResponse(archive)).toEqual(results);

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { RecordType } from '#04-serialization/record-type.js';
@@ -302,7 +302,7 @@ describe('malformed input', () => {
     expect(summaries(decoder.feedServerBytes(reply(Xid.ping, 1)))).toEqual(['pong']);
   });
 
-  test('arbitrary bytes never cause an exception', () => {
+  test('arbitrary bytes never cause an exception', async () => {
     const bytes = fc.uint8Array({ maxLength: 200 });
     const framed = bytes.map((body) => frame((archive) => archive.writeRaw(body)));
     const known = fc.tuple(fc.constantFrom(...Object.values(OpCode)), bytes).map(([type, body]) =>
@@ -312,7 +312,7 @@ describe('malformed input', () => {
       }),
     );
     const anything = fc.oneof(bytes, framed, known);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.boolean(), fc.array(fc.tuple(fc.boolean(), anything)), (withHandshake, chunks) => {
         const decoder = withHandshake ? connected() : new PacketDecoder();
         for (const [isClient, chunk] of chunks) {
@@ -326,7 +326,7 @@ describe('malformed input', () => {
   });
 });
 
-test('the result does not depend on how the stream is split', () => {
+test('the result does not depend on how the stream is split', async () => {
   const client = Buffer.concat([
     connectRequest,
     request(1, OpCode.setData, SetDataRequest, { path: '/a', data: Buffer.from('x'), version: -1 }),
@@ -342,7 +342,7 @@ test('the result does not depend on how the stream is split', () => {
   const whole = new PacketDecoder();
   const expected = [...whole.feedClientBytes(client), ...whole.feedServerBytes(server)];
   expect(expected).toHaveLength(8);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 60 })), (lengths) => {
       const decoder = new PacketDecoder();
       const feed = (bytes: Buffer, feedChunk: (chunk: Buffer) => Packet[]): Packet[] => {

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CONTAINER_OWNER } from '#01-data-model/znode/ephemeral-owner.js';
 import type { ConnectRequest } from '#05-jute/records/proto.js';
@@ -35,9 +35,9 @@ describe('firstSessionId', () => {
 });
 
 describe('subsequent session IDs', () => {
-  test('are unique, fit in 64 bits and keep the server ID', () => {
+  test('are unique, fit in 64 bits and keep the server ID', async () => {
     const startMs = fc.oneof(fc.nat(0xff_ffff_ffff), fc.constantFrom(0, 0xff_ffff_ffff));
-    fc.assert(
+    await fc.assert(
       fc.property(startMs, fc.integer({ min: 0, max: 255 }), fc.nat(100), (start, serverId, count) => {
         const ids = [firstSessionId(start, serverId)];
         for (let i = 0; i < count; i++) ids.push(nextSessionId(ids[i] as (typeof ids)[number]));
@@ -98,8 +98,8 @@ describe('a session password', () => {
     proves('SE-06');
   });
 
-  test('is accepted if correct', () => {
-    fc.assert(
+  test('is accepted if correct', async () => {
+    await fc.assert(
       fc.property(anyId, (id) => {
         fc.pre(id !== NO_SESSION);
         expect(isSessionPassword(id, Buffer.from(sessionPassword(id)))).toBe(true);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ExpiryQueue } from '#11-session-buckets/expiry-queue.js';
 import { proves } from '#tests/harness/proves.js';
@@ -143,8 +143,8 @@ const action: fc.Arbitrary<Action> = fc.oneof(
   fc.record({ kind: fc.constant('wait' as const), forMs: fc.nat(700), polls: fc.boolean() }),
 );
 
-test('for any sequence of operations, an element expires exactly at the end of the interval that contains its deadline', () => {
-  fc.assert(
+test('for any sequence of operations, an element expires exactly at the end of the interval that contains its deadline', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 250 }), fc.nat(1000), fc.array(action), (intervalMs, startMs, actions) => {
       const queue = new ExpiryQueue<number>(intervalMs, startMs);
       const deadlinesMs = new Map<number, number>();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -288,8 +288,8 @@ function expectedError({ type, record }: TxnBody): number {
   return errors.find((error) => error !== ErrorCode.OK) ?? ErrorCode.OK;
 }
 
-test('any request yields the same applicable transaction whether its predecessors are applied or outstanding', () => {
-  fc.assert(
+test('any request yields the same applicable transaction whether its predecessors are applied or outstanding', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(anyRequest, fc.nat(2)), { maxLength: 40 }), (requests) => {
       const quick = new SlowServer();
       const slow = new SlowServer();

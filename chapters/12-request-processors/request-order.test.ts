@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { InvariantViolation } from '#00-introduction/invariant.js';
 import { RequestOrder } from '#12-request-processors/request-order.js';
@@ -54,8 +54,8 @@ describe('RequestOrder', () => {
     expect(complete(order, second)).toEqual([]);
   });
 
-  test('requests complete in arrival order, however many are outstanding', () => {
-    fc.assert(
+  test('requests complete in arrival order, however many are outstanding', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.constantFrom('read', 'write', 'complete')),
         fc.integer({ min: 1, max: 700 }),

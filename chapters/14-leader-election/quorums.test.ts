@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   effectiveWeight,
@@ -152,8 +152,8 @@ describe('failures tolerated', () => {
     expect(failuresTolerated(configOf(spec))).toBe(tolerated);
   });
 
-  test('is one less than the fewest failures that leave no quorum', () => {
-    fc.assert(
+  test('is one less than the fewest failures that leave no quorum', async () => {
+    await fc.assert(
       fc.property(anyGroups, (config) => {
         const servers = [...config.roles.keys()];
         let fewest = servers.length;
@@ -222,9 +222,9 @@ const subsetOf = (config: GroupConfig): fc.Arbitrary<Set<ServerId>> =>
   fc.subarray([...config.roles.keys()]).map((chosen) => new Set(chosen));
 
 describe('quorum properties', () => {
-  test('any two majorities share a voter', () => {
+  test('any two majorities share a voter', async () => {
     const sets = fc.tuple(fc.integer({ min: 1, max: 9 }), fc.nat(511), fc.nat(511));
-    fc.assert(
+    await fc.assert(
       fc.property(sets, ([size, one, other]) => {
         const chosen = (bits: number) => ids(...oneTo(9).filter((id) => bits & (1 << (id - 1))));
         const voters = ids(...oneTo(size));
@@ -235,9 +235,9 @@ describe('quorum properties', () => {
     );
   });
 
-  test('any two hierarchical quorums share a server with nonzero weight', () => {
+  test('any two hierarchical quorums share a server with nonzero weight', async () => {
     const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), subsetOf(config), subsetOf(config)));
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([config, a, b]) => {
         fc.pre(hasGroupMajority(a, config) && hasGroupMajority(b, config));
         expect([...a].some((id) => b.has(id) && effectiveWeight(config, id) > 0)).toBe(true);
@@ -246,9 +246,9 @@ describe('quorum properties', () => {
     );
   });
 
-  test('the full ensemble is a quorum, and so is any superset of a quorum', () => {
+  test('the full ensemble is a quorum, and so is any superset of a quorum', async () => {
     const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), subsetOf(config), subsetOf(config)));
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([config, a, b]) => {
         expect(hasGroupMajority(new Set(config.roles.keys()), config)).toBe(true);
         if (hasGroupMajority(a, config)) expect(hasGroupMajority(new Set([...a, ...b]), config)).toBe(true);
@@ -256,9 +256,9 @@ describe('quorum properties', () => {
     );
   });
 
-  test("the result matches Apache's integer arithmetic", () => {
+  test("the result matches Apache's integer arithmetic", async () => {
     const cases = anyGroups.chain((config) => fc.tuple(fc.constant(config), subsetOf(config)));
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([config, set]) => {
         const sum = (group: Iterable<ServerId>) =>
           [...group].reduce((total, id) => total + effectiveWeight(config, id), 0);

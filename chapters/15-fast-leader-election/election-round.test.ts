@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
@@ -71,13 +71,13 @@ describe('the total order', () => {
     proves('ED-06');
   });
 
-  test('is strict, total and transitive', () => {
+  test('is strict, total and transitive', async () => {
     const any = fc.tuple(
       fc.integer({ min: 0, max: 2 }),
       fc.integer({ min: 0, max: 2 }),
       fc.integer({ min: 1, max: 3 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(any, any, any, (one, two, three_) => {
         const [a, b, c] = [candidate(...one), candidate(...two), candidate(...three_)];
         const isBetter = (x: Candidate, y: Candidate) => totalOrderPredicate(x, y, three);

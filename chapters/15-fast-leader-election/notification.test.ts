@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { serverId } from '#14-leader-election/servers/server-id.js';
@@ -97,7 +97,7 @@ describe('a notification', () => {
     expect(() => decodeNotification(bytes)).toThrow(`${state} is not a valid server state`);
   });
 
-  test('of arbitrary bytes either decodes or throws NotificationError', () => {
+  test('of arbitrary bytes either decodes or throws NotificationError', async () => {
     const corrupted = fc
       .tuple(fc.uint8Array({ maxLength: 60 }), fc.nat(120), fc.nat(120))
       .map(([bytes, at, decodeTruncated]) => {
@@ -106,7 +106,7 @@ describe('a notification', () => {
         return buffer.subarray(0, decodeTruncated);
       });
     let rejectedCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(corrupted, fc.uint8Array({ maxLength: 200 }).map(Buffer.from)), (bytes) => {
         try {
           expect(decodeNotification(bytes).vote.state).toMatch(/ing$/);

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { planSync, type SyncPlan } from '#16-leader-follower-sync/synchronization.js';
@@ -54,10 +54,10 @@ describe('planSync', () => {
     proves(id);
   });
 
-  test("leaves the learner with the leader's history, for any pair of histories", () => {
+  test("leaves the learner with the leader's history, for any pair of histories", async () => {
     const kinds = new Set<string>();
     const lengthsOfEpochs = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         lengthsOfEpochs,
         fc.nat(),

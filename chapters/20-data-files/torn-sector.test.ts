@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
@@ -57,9 +57,9 @@ describe('a corrupt byte is not mistaken for a torn sector', () => {
     expect(() => endOf(bytes)).toThrow(TxnLogError);
   });
 
-  test('anywhere in a log whose entries contain zeros', () => {
+  test('anywhere in a log whose entries contain zeros', async () => {
     const sizes = fc.array(fc.nat(300), { minLength: 3, maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.nat(7), (dataBytes, bit) => {
         const log = logOf(dataBytes.map((bytes) => Buffer.alloc(bytes)));
         for (let at = 16; at < (log.boundaries.at(-2) as number); at += 3) {

@@ -107,7 +107,7 @@ function hasZeroSector(source: ByteSource, startBytes: number, nextEntryBytes: n
   const sector = Buffer.alloc(SECTOR_BYTES);
   // Include the sector in which the next entry starts: if only its leading zeros lie there, it is valid even though
   // that sector was never written.
-  for (let at = startBytes; at < nextEntryBytes; ) {
+  for (let at = startBytes; at < nextEntryBytes;) {
     const sectorEnd = (Math.floor(at / SECTOR_BYTES) + 1) * SECTOR_BYTES;
     const read = source.read(sector.subarray(0, sectorEnd - at), at);
     if (isZero(sector, 0, read) && (at > startBytes || read > LEADING_ZEROS)) return true;

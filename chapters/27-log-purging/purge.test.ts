@@ -45,7 +45,7 @@ class PurgeFixture {
 
   /** Writes in small batches. Each batch is logged before it is applied, and a snapshot may start between the two. */
   async write(database: Database, count: number): Promise<void> {
-    for (const last = this.acknowledged + count; this.acknowledged < last; ) {
+    for (const last = this.acknowledged + count; this.acknowledged < last;) {
       const size = Math.min(1 + this.random.integer(4), last - this.acknowledged);
       const batch = Array.from({ length: size }, (_, index) =>
         createNode(this.acknowledged + 1 + index, Buffer.alloc(10), null),

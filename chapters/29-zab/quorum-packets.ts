@@ -65,21 +65,11 @@ export type LeaderPacket =
 
 /** What a leader sends only before the broadcast phase. */
 export type HandshakePacket =
-  | LeaderInfoPacket
-  | DiffPacket
-  | TruncPacket
-  | SnapPacket
-  | NewLeaderPacket
-  | UpToDatePacket;
+  LeaderInfoPacket | DiffPacket | TruncPacket | SnapPacket | NewLeaderPacket | UpToDatePacket;
 
 /** What a learner sends to a leader. */
 export type LearnerPacket =
-  | LearnerInfoPacket
-  | AckEpochPacket
-  | AckPacket
-  | RequestPacket
-  | PingReplyPacket
-  | RevalidatePacket;
+  LearnerInfoPacket | AckEpochPacket | AckPacket | RequestPacket | PingReplyPacket | RevalidatePacket;
 
 /** The type codes on the wire. PING and REVALIDATE go in both directions, with different fields. */
 export const PacketType = {

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { type Disk, DiskError } from '#00-introduction/world.js';
 import { applyTxn } from '#01-data-model/apply-txn.js';
@@ -365,7 +365,7 @@ function modelOf(history: readonly ModelOperation[]): ModelTree {
 test('across repeated power losses, acknowledged writes survive and the tree matches its history', async () => {
   const runArbitrary = fc.tuple(fc.array(operationArbitrary, { maxLength: 40 }), fc.nat(60));
   await fc.assert(
-    fc.asyncProperty(fc.array(runArbitrary, { minLength: 1, maxLength: 5 }), fc.nat(), async (runs, seed) => {
+    fc.property(fc.array(runArbitrary, { minLength: 1, maxLength: 5 }), fc.nat(), async (runs, seed) => {
       resetSimulation(seed);
       let history: ModelOperation[] = [];
       for (const [choices, crashAfter] of runs) {

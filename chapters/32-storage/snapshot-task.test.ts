@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { newStat } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
@@ -188,7 +188,7 @@ test('a fuzzy snapshot plus its log recovers the exact tree for any interleaving
   const later = fc.array(fc.tuple(operationArbitrary.map(enlarge), fc.nat(3)), { maxLength: 25 });
   let digests = 0;
   await fc.assert(
-    fc.asyncProperty(choices, later, async (before, during) => {
+    fc.property(choices, later, async (before, during) => {
       fixture = new DataDirFixture();
       const { simulation } = fixture;
       const model = new ModelTree();

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import type { Disk } from '#00-introduction/world.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
@@ -364,7 +364,7 @@ const action: fc.Arbitrary<Action> = fc.oneof(
 
 test('any sequence of appends, commits and rolls keeps all committed transactions in correctly named files', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(action, { maxLength: 40 }), fc.constantFrom(0, 1000, 8192), async (actions, step) => {
+    fc.property(fc.array(action, { maxLength: 40 }), fc.constantFrom(0, 1000, 8192), async (actions, step) => {
       resetSimulation({ preAllocSizeBytes: step });
       let appended = 0;
       let committed = 0;

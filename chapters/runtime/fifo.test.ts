@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Fifo } from '#runtime/fifo.js';
 
-test('returns items in order for any interleaving of pushes and shifts', () => {
+test('returns items in order for any interleaving of pushes and shifts', async () => {
   // A positive step is a number of pushes, and a negative one a number of shifts. Large steps trigger compaction.
   const step = fc.oneof(fc.integer({ min: -10, max: 10 }), fc.integer({ min: -3000, max: 3000 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const fifo = new Fifo<number>();
       const model: number[] = [];

@@ -25,8 +25,7 @@ interface Config {
 
 type Write = 'create' | 'set' | 'delete' | 'recreate';
 type Step =
-  | { readonly kind: 'refresh' | 'reply' | 'disconnect' | 'connect' }
-  | { readonly kind: Write; readonly path: string };
+  { readonly kind: 'refresh' | 'reply' | 'disconnect' | 'connect' } | { readonly kind: Write; readonly path: string };
 
 class System {
   private readonly attempt: Attempt;

@@ -48,7 +48,7 @@ export async function electUnderLoad(attempt: SimulatedAttempt): Promise<void> {
   notify(2, voteFor(candidate(2, 1, 0), number));
   for (const id of [5, 3]) notify(id, voteFor(BEST, number));
   expectVote(attempt, round.vote, voteFor(BEST, number), subject('this server’s vote'));
-  for (const endMs = nowMs + FINALIZE_WAIT_MS; nowMs < endMs; )
+  for (const endMs = nowMs + FINALIZE_WAIT_MS; nowMs < endMs;)
     attempt.equal(
       notifyWithNoise([2, 2, OBSERVER]),
       endMs - nowMs,

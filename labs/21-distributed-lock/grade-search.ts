@@ -46,14 +46,7 @@ interface Config {
 
 type Action = 'answer' | 'release' | 'reconnect' | 'fireTimers' | 'leave';
 type Fault =
-  | 'disconnect'
-  | 'loseReplies'
-  | 'readOnly'
-  | 'expire'
-  | 'abort'
-  | 'deleteNode'
-  | 'write'
-  | 'deleteDirectory';
+  'disconnect' | 'loseReplies' | 'readOnly' | 'expire' | 'abort' | 'deleteNode' | 'write' | 'deleteDirectory';
 
 interface Step {
   readonly action: Action | Fault;

@@ -36,7 +36,7 @@ export async function commitTransactions(attempt: Attempt): Promise<{ messages: 
   let messages = 0;
   let applied = 0;
   const runUntilQuiet = async (): Promise<void> => {
-    for (let before = -1; before < messages && messages < MAX_MESSAGES; ) {
+    for (let before = -1; before < messages && messages < MAX_MESSAGES;) {
       before = messages;
       const inFlight = nodes.flatMap((sender) => sender.drainEffects().map((effect) => ({ sender, effect })));
       for (const { sender, effect } of inFlight) {

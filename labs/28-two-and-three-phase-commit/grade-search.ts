@@ -86,10 +86,7 @@ export const CLUSTER_SEARCH = {
 // ----------------------------------------------------------------------------------------- one participant
 
 type Step =
-  | { readonly from: string; readonly message: CommitMessage; readonly canCommit?: boolean }
-  | 'disk'
-  | 'wait'
-  | 'crash';
+  { readonly from: string; readonly message: CommitMessage; readonly canCommit?: boolean } | 'disk' | 'wait' | 'crash';
 
 const DELIVERIES: readonly Exclude<Step, string>[] = [
   { from: 'w1', message: { kind: 'prepare', transaction, members: MEMBERS } },

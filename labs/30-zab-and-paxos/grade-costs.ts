@@ -11,7 +11,7 @@ export async function chooseOneValue(attempt: Attempt): Promise<{ messages: numb
   const harnesses = servers.map((name) => new PaxosHarness(attempt, { name, servers }));
   await harnesses[0]?.propose('w1 leads');
   let messages = 0;
-  for (let before = -1; before < messages && messages < MAX_MESSAGES; ) {
+  for (let before = -1; before < messages && messages < MAX_MESSAGES;) {
     before = messages;
     const inFlight = harnesses.flatMap((sender) => sender.drainEffects().map((effect) => ({ sender, effect })));
     for (const { sender, effect } of inFlight) {

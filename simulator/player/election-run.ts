@@ -128,7 +128,7 @@ export class ElectionRun extends SteppedRun<ElectionEntry, ElectionFrame, Electi
 
   protected async runUntilDirty(): Promise<boolean> {
     const { simulation } = this.zoo;
-    for (let isTail = false; !this.isDirty && !isTail; ) {
+    for (let isTail = false; !this.isDirty && !isTail;) {
       isTail = this.isSettled();
       const untilMs = isTail ? Math.max(simulation.nowMs + TAIL_MS, this.quietFromMs) : this.deadlineMs;
       await simulation.run({ until: () => this.isDirty || this.isSettled() !== isTail, untilMs });

@@ -1,5 +1,5 @@
 /** Tests that a run survives the trip through a URL, and that no URL yields anything but a run or a clear error. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { RunLinkError, readRunLink, writeRunLink } from '#simulator/player/run-link.js';
 
@@ -20,8 +20,8 @@ const link = fc.record({
   }),
 });
 
-test('a link reproduces the run that it was written for, and replaces an earlier one', () => {
-  fc.assert(
+test('a link reproduces the run that it was written for, and replaces an earlier one', async () => {
+  await fc.assert(
     fc.property(link, link, (earlier, run) => {
       expect(readRunLink(writeRunLink(writeRunLink('', earlier), run))).toEqual(run);
     }),
@@ -49,8 +49,8 @@ test.each([
   expect(readRunLink(`?run=three-servers&seed=7${query}`)).toMatchObject({ mode, step });
 });
 
-test('a truncated link is read or rejected with a RunLinkError', () => {
-  fc.assert(
+test('a truncated link is read or rejected with a RunLinkError', async () => {
+  await fc.assert(
     fc.property(link, fc.nat(), (run, cut) => {
       const query = writeRunLink('', run);
       try {

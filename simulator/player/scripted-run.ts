@@ -157,7 +157,7 @@ export abstract class ScriptedRun<Entry, Frame, Action> extends SteppedRun<Entry
       this.isSettling = false;
       this.lastSettledMs = this.simulation.nowMs;
     }
-    for (let deadlineMs = -1; !this.isDirty && this.deadlineMs !== deadlineMs; ) {
+    for (let deadlineMs = -1; !this.isDirty && this.deadlineMs !== deadlineMs;) {
       deadlineMs = this.deadlineMs;
       const until = (): boolean => {
         if (this.hasStateChanged()) this.isDirty = true;

@@ -72,7 +72,7 @@ export abstract class SteppedRun<Entry, Frame, Action> {
 
   protected async runToEnd(): Promise<void> {
     this.recordFrame();
-    for (let hasProgressed = true; hasProgressed || this.dueActions.length > 0; ) {
+    for (let hasProgressed = true; hasProgressed || this.dueActions.length > 0;) {
       for (const { afterFrame, action } of this.dueActions) {
         (this.actionFrames as number[]).push(afterFrame);
         this.performAction(action);

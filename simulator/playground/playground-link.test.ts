@@ -1,5 +1,5 @@
 /** Tests that a run survives the trip through a URL, and that no URL yields anything but a bounded run or a clear error. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   type Action,
@@ -25,12 +25,12 @@ const link = fc.record({
   steps: fc.array(action),
 });
 
-test('a link holds the run that it was written for', () => {
-  fc.assert(fc.property(link, (run) => void expect(readPlaygroundLink(writePlaygroundLink(run))).toEqual(run)));
+test('a link holds the run that it was written for', async () => {
+  await fc.assert(fc.property(link, (run) => void expect(readPlaygroundLink(writePlaygroundLink(run))).toEqual(run)));
 });
 
-test('a truncated link is read or rejected with a PlaygroundLinkError', () => {
-  fc.assert(
+test('a truncated link is read or rejected with a PlaygroundLinkError', async () => {
+  await fc.assert(
     fc.property(link, fc.nat(), (run, cut) => {
       const query = writePlaygroundLink(run);
       try {

@@ -1,5 +1,5 @@
 /** Tests the Playground's shells, its exercises and its limits, and that a link repeats a run. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { PictureStep } from '#simulator/player/story/story.js';
 import { exercises, stepsTaken } from '#simulator/playground/exercises.js';
@@ -200,7 +200,7 @@ test('a link repeats any run, however its time was divided', async () => {
     .map(([template, machine]) => parseAction(template.replace('$', machine)));
   const steps = fc.array(fc.oneof(action, action, fc.nat(6000)), { minLength: 15, maxLength: 25 });
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(1, 3), steps, async (servers, taken) => {
+    fc.property(fc.constantFrom(1, 3), steps, async (servers, taken) => {
       const live = await Playground.open({ ...NEW_RUN, servers });
       for (const step of taken) {
         live.picture.takeStep();

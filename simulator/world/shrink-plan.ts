@@ -13,7 +13,7 @@ export async function shrinkPlan<P, F extends { readonly plan: P }>(
 ): Promise<F> {
   let smallest = failure;
   let runs = 0;
-  for (let hasShrunk = true; hasShrunk && runs < maxRuns; ) {
+  for (let hasShrunk = true; hasShrunk && runs < maxRuns;) {
     hasShrunk = false;
     for (const plan of smallerPlans(smallest.plan)) {
       if (runs++ === maxRuns) break;

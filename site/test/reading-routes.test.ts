@@ -36,7 +36,7 @@ test('the route in depth has every lesson, tour and lab once', () => {
 
 test('Next leads through every lesson once, after its prerequisites', () => {
   const read: string[] = [];
-  for (let chapter = chapters[0]; chapter; ) {
+  for (let chapter = chapters[0]; chapter;) {
     expect(read).toEqual(expect.arrayContaining([...chapter.prerequisites]));
     expect(read).not.toContain(chapter.number);
     read.push(chapter.number);

@@ -1,5 +1,5 @@
 /** Tests the saved file in tabs that learn of each other's writes late, as those in different processes do. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { LabData } from '../plugins/lab-editor.js';
 import { SavedFile } from '../src/lab/saved-file.js';
@@ -53,9 +53,9 @@ function openTabs(initial: string | null = null) {
   return { storage, tabs: tabs as [(typeof tabs)[0], (typeof tabs)[0]] };
 }
 
-test('every keystroke is saved, or is in a tab that asks before it is left', () => {
+test('every keystroke is saved, or is in a tab that asks before it is left', async () => {
   const step = fc.tuple(fc.constantFrom('type', 'receive', 'receive', 'fill'), fc.constantFrom(0, 1));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 20, size: 'max' }), (steps) => {
       const { storage, tabs } = openTabs();
       const typed: string[] = [];

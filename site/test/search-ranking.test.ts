@@ -1,7 +1,7 @@
 /** Tests the order of search results over the built site's text, without a browser. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { testBuildDirectory } from '../../scripts/site/test-build.node.js';
 import { apacheMessages } from '../apache-messages.js';
@@ -68,14 +68,14 @@ test('a result shows the common question that matches, or else its heading or it
   expect(captionFor('Redisson extends the expiry')).toBeUndefined();
 });
 
-test('a huge query looks up a bounded number of terms, and its end is not read', () => {
+test('a huge query looks up a bounded number of terms, and its end is not read', async () => {
   const words = table.flatMap(({ query }) => query.split(' '));
   const piece = fc.oneof(fc.constantFrom(...words), fc.string(), fc.string({ unit: 'binary' }));
   const paste = fc.tuple(
     fc.array(piece, { minLength: 1, maxLength: 400, size: 'max' }),
     fc.constantFrom(' ', '', '.', '['),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(paste, ([pieces, separator]) => {
       const start = ''.padEnd(MAX_QUERY_LENGTH, pieces.join(separator) || ' ');
       const concepts = index.parser.parse(start + ' kerberos'.repeat(100_000));

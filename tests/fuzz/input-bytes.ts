@@ -9,7 +9,7 @@ export function chunksOf({ frames, chunkSeed }: FuzzInput): Buffer[] {
   if (chunkSeed === 0) return [bytes];
   const random = new SeededRandom(chunkSeed);
   const chunks: Buffer[] = [];
-  for (let offset = 0; offset < bytes.length; ) {
+  for (let offset = 0; offset < bytes.length;) {
     const end = offset + 1 + random.integer(random.withProbability(0.5) ? 6 : 200);
     chunks.push(bytes.subarray(offset, end));
     offset = end;

@@ -104,7 +104,7 @@ export function runWithWatchdog(thread: URL, options: WatchdogOptions): Promise<
       }
     }, POLL_MS);
     worker.once('message', (result: WatchdogResult) => end(result));
-    worker.once('error', (error) => fail(`the worker failed (${error.stack ?? error.message})`));
+    worker.once('error', (error: Error) => fail(`the worker failed (${error.stack ?? error.message})`));
     worker.once('exit', (code) => fail(`the worker exited with code ${code}`));
   });
 }

@@ -1,5 +1,5 @@
 /** Runs before each test file: seeds fast-check, and measures the file's CPU time for cpu-reporter.node.ts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, TestRunner } from 'vitest';
 // Imported for its augmentation of Vitest's TaskMeta.
 import type {} from '#tests/harness/cpu-reporter.node.js';

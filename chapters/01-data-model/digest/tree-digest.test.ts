@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { newStat } from '#01-data-model/data-node.js';
@@ -25,8 +25,8 @@ describe('CRC-32', () => {
     expect(crc(Buffer.alloc(0))).toBe(0);
   });
 
-  test('does not depend on how the input is split', () => {
-    fc.assert(
+  test('does not depend on how the input is split', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(60), fc.nat(60), (bytes, first, second) => {
         const [a, b] = [first, second].map((at) => Math.min(at, bytes.length)).sort((x, y) => x - y) as [
           number,
@@ -52,9 +52,9 @@ describe('AdHash', () => {
     expect([sum.value - copy.value, copy.value]).toEqual([0xffff_ffffn, 0x1_0000_0000n]);
   });
 
-  test('matches arbitrary-precision arithmetic modulo 2^64', () => {
+  test('matches arbitrary-precision arithmetic modulo 2^64', async () => {
     const change = fc.tuple(fc.boolean(), fc.integer());
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change), (changes) => {
         const sum = new AdHash();
         let expected = 0n;

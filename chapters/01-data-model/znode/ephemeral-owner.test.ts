@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { CONTAINER_OWNER, MAX_TTL_MS, nodeKind, ttlMsOf, ttlOwner } from '#01-data-model/znode/ephemeral-owner.js';
 import { NO_SESSION, type SessionId, sessionId } from '#06-network-protocol/ids.js';
@@ -30,8 +30,8 @@ describe('a TTL', () => {
     proves('EO-1');
   });
 
-  test('round-trips through the owner field', () => {
-    fc.assert(
+  test('round-trips through the owner field', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: MAX_TTL_MS }), (ttlMs) => {
         expect(ttlMsOf(ttlOwner(ttlMs))).toBe(ttlMs);
         expect(nodeKind(ttlOwner(ttlMs), true)).toBe('ttl');

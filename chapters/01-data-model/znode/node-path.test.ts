@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nodeName, parentPath, pathHash } from '#01-data-model/znode/node-path.js';
 
@@ -32,9 +32,9 @@ test.each(['/a', '/a/b', '/a/b/c', '//'])('the parent of %j has the same hash wh
   expect(pathHash(path) === asParent).toBe(path === parent);
 });
 
-test('a walk up to the root finds the same parents and hashes as separate lookups', () => {
+test('a walk up to the root finds the same parents and hashes as separate lookups', async () => {
   const paths = fc.array(fc.constantFrom('/', '/', 'a', '東', 'x'.repeat(200))).map((parts) => parts.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(paths, (path) => {
       const walk: [string, number][] = [];
       for (let each = path; each !== '/'; each = parentPath(each)) walk.push([each, pathHash(each)]);

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ArchiveError, BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { CreateTxnV0, DeleteTxn, MultiTxn, TxnHeader, type Txn as TxnRecord } from '#05-jute/records/txn.js';
@@ -84,8 +84,8 @@ const setData: Transaction = {
 };
 
 describe('a transaction', () => {
-  test('of any type round-trips, with or without a digest', () => {
-    fc.assert(
+  test('of any type round-trips, with or without a digest', async () => {
+    await fc.assert(
       fc.property(transaction, (original) => {
         expect(read(encode(original))).toEqual(original);
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { validateCreatePath, validatePath } from '#06-network-protocol/znode/paths.js';
 import { proves } from '#tests/harness/proves.js';
@@ -65,9 +65,9 @@ describe('validatePath', () => {
     proves('PA-3');
   });
 
-  test('accepts any path made of valid components', () => {
+  test('accepts any path made of valid components', async () => {
     const name = fc.stringMatching(/^[a-z.]{1,5}$/).filter((text) => text !== '.' && text !== '..');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(name, { minLength: 1 }), (names) => {
         expect(validatePath(`/${names.join('/')}`)).toBeNull();
       }),

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { REQUEST_BUDGET_BYTES, RequestBudget } from '#07-standalone-startup/back-pressure/request-budget.js';
 import { RequestParser } from '#07-standalone-startup/back-pressure/request-parser.js';
@@ -20,7 +20,7 @@ function createParser() {
   return { parser, frames, feed, inProcess };
 }
 
-test('frames arrive unchanged, wherever the stream is cut and whenever the budget is full', () => {
+test('frames arrive unchanged, wherever the stream is cut and whenever the budget is full', async () => {
   const length = fc.constantFrom(0, 1, 3, 100, 5000, 300_000);
   const property = fc.property(fc.array(length), fc.array(fc.tuple(length, fc.boolean())), (lengths, cuts) => {
     const { frames, feed } = createParser();
@@ -33,7 +33,7 @@ test('frames arrive unchanged, wherever the stream is cut and whenever the budge
     feed(stream.subarray(offset));
     expect(Buffer.concat(frames).equals(stream)).toBe(true);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test('a waiting connection does not retain the buffer of its previous request', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readEnvFile } from '#07-standalone-startup/config/env-file.js';
 
@@ -35,9 +35,9 @@ test('limits the length of a value', () => {
   expect(read('A=$A$A\n'.repeat(40)).error).toContain('line 18');
 });
 
-test('a quoted value is read back unchanged', () => {
+test('a quoted value is read back unchanged', async () => {
   const unit = fc.constantFrom(...'"\'`\\$(){};#=\n Ax');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 40 }), (text) => {
       expect(flagsOf(`A='${text.replaceAll("'", "'\\''")}'`)).toBe(text);
       expect(flagsOf(`A="${text.replace(/["\\$`]/g, '\\$&')}"`)).toBe(text);

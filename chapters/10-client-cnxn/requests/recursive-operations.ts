@@ -76,7 +76,7 @@ export async function listSubtree(root: string, listChildren: (path: string) => 
   const listPaths = async (path: string): Promise<string[]> =>
     (await listChildren(path)).map((name) => childPath(path, name));
   const paths = [root, ...(await listPaths(root))];
-  for (let visited = 1; visited < paths.length; ) {
+  for (let visited = 1; visited < paths.length;) {
     const batch = paths.slice(visited, visited + BATCH_SIZE);
     visited += batch.length;
     for (const childPaths of await Promise.all(batch.map((path) => listPaths(path).catch(ignoreNoNode)))) {

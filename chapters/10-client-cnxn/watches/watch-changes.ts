@@ -75,7 +75,7 @@ async function addWatchWithRetry(
   options: Parameters<typeof addWatchRequest>[2],
   signal: AbortSignal | undefined,
 ): Promise<boolean> {
-  for (let mustWait = false; ; ) {
+  for (let mustWait = false; ;) {
     try {
       if (mustWait) await waitForStatus(source, 'connected', { signal });
       await source.cnxn.submit(addWatchRequest(source, path, options), { signal });

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { applyTxn } from '#01-data-model/apply-txn.js';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -29,14 +29,14 @@ function expectCurrentStats(cache: StatCache, tree: DataTree): void {
   expect(cached.bytes().equals(plain.bytes())).toBe(true);
 }
 
-test('the stat is current after every transaction', () => {
+test('the stat is current after every transaction', async () => {
   const path = fc.constantFrom('/a', '/a/b', `/${'long'.repeat(300)}`);
   const bodies = fc.oneof(
     path.map(create),
     path.map((path): TxnBody => ({ type: OpCode.delete, record: { path } })),
     path.map((path): TxnBody => ({ type: OpCode.setData, record: { path, data: Buffer.alloc(1), version: -1 } })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(bodies), (sequence) => {
       const tree = DataTree.fresh({ extendedTypes: false });
       const cache = new StatCache(tree);

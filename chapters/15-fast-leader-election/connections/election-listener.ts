@@ -62,7 +62,7 @@ export class ElectionListener {
 
   private async listenOn(address: Address): Promise<void> {
     const { bindRetries } = this.options;
-    for (let failures = 0; !this.isClosed; ) {
+    for (let failures = 0; !this.isClosed;) {
       try {
         const listener = await this.world.network.listen(address, this.accept);
         if (this.isClosed) void listener.close();

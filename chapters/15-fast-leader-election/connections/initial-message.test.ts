@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { serverId } from '#14-leader-election/servers/server-id.js';
 import {
@@ -96,7 +96,7 @@ describe('an initial message', () => {
     },
   );
 
-  test('of arbitrary bytes decodes, is incomplete, or throws InitialMessageError', () => {
+  test('of arbitrary bytes decodes, is incomplete, or throws InitialMessageError', async () => {
     const text = fc.stringMatching(/^[a0:.|[\]19 ]{0,30}$/);
     const any = fc.oneof(
       text.map((addresses) => messageWith(addresses)),
@@ -104,7 +104,7 @@ describe('an initial message', () => {
       fc.uint8Array({ maxLength: 60 }).map((bytes) => Buffer.concat([messageWith('a:1').subarray(0, 8), bytes])),
     );
     let rejectedCount = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(any, (bytes) => {
         try {
           const decoded = decodeInitialMessage(bytes);

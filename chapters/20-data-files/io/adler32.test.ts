@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Adler32, adler32 } from '#20-data-files/io/adler32.js';
 
@@ -34,8 +34,8 @@ describe('Adler32', () => {
     expect(sums.value).toBe(referenceAdler32(Buffer.concat(all)));
   });
 
-  it('supports incremental updates and reads only the given range', () => {
-    fc.assert(
+  it('supports incremental updates and reads only the given range', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(), fc.nat(), (bytes, a, b) => {
         const start = a % (bytes.length + 1);
         const middle = start + (b % (bytes.length - start + 1));

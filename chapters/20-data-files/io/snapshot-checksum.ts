@@ -21,7 +21,7 @@ export async function hasValidSnapshotChecksum(
   const buffer = Buffer.alloc(SEAL_BYTES + SLICE_BYTES);
   /** Bytes held back at the start of the buffer and not yet checksummed, because they may be the last seal. */
   let retainedBytes = 0;
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const readBytes = source.read(buffer.subarray(retainedBytes), at);
     if (readBytes === 0) break;
     at += readBytes;

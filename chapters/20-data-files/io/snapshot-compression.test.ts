@@ -1,7 +1,7 @@
 /** Tests of snapshot compression: data either round-trips or fails the snapshot's checksum. */
 import { Buffer } from 'node:buffer';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { newStat } from '#01-data-model/data-node.js';
 import { NO_SESSION, zxid } from '#06-network-protocol/ids.js';
@@ -31,7 +31,7 @@ const sourceOf = (compressed: Buffer) => decompress(bufferSource('snapshot.1', c
 function decompressAll(compressed: Buffer): Buffer {
   const source = sourceOf(compressed);
   const chunks: Buffer[] = [];
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const chunk = Buffer.alloc(10_000);
     const readBytes = source.read(chunk, at);
     if (readBytes === 0) return Buffer.concat(chunks);
@@ -44,7 +44,7 @@ function decompressAll(compressed: Buffer): Buffer {
 function sampleBytes(seed: number, sizeBytes: number): Buffer {
   const random = new SeededRandom(seed);
   const lines: Buffer[] = [];
-  for (let remaining = sizeBytes; remaining > 0; ) {
+  for (let remaining = sizeBytes; remaining > 0;) {
     const line =
       random.integer(3) === 0
         ? Buffer.from(Array.from({ length: 1 + random.integer(200) }, () => random.integer(256)))
@@ -163,12 +163,12 @@ describe('a Snappy block', () => {
     expect(decompressBlock(far, 5)).toBeNull();
   });
 
-  test('round-trips', () => {
+  test('round-trips', async () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 3000 }),
       fc.array(fc.constantFrom(1, 2, 3), { maxLength: 3000 }).map((list) => Uint8Array.from(list)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(bytes, (list) => {
         const block = compressBlock(Buffer.from(list));
         expect(decompressBlock(block, MAX_INPUT_BLOCK_BYTES)?.equals(Buffer.from(list))).toBe(true);
@@ -176,8 +176,8 @@ describe('a Snappy block', () => {
     );
   });
 
-  test('of arbitrary bytes is either rejected or has its declared length', () => {
-    fc.assert(
+  test('of arbitrary bytes is either rejected or has its declared length', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (list) => {
         const decompressed = decompressBlock(Buffer.from(list), 1000);
         if (decompressed !== null)

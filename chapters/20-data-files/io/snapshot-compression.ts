@@ -62,7 +62,7 @@ const COMPRESSED_CHUNK_BYTES = 0x4000;
 function* gunzip(file: ByteSource): Generator<Uint8Array, void> {
   let chunks: Uint8Array[] = [];
   const decompressor = new Gunzip((chunk) => chunks.push(chunk));
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const compressed = Buffer.allocUnsafe(COMPRESSED_CHUNK_BYTES);
     const readBytes = file.read(compressed, at);
     if (readBytes === 0) return;
@@ -85,7 +85,7 @@ const MAX_BLOCK_BYTES = 0x10_0000;
 
 function* decompressSnappy(file: ByteSource): Generator<Uint8Array, void> {
   const window = new ByteWindow(file);
-  for (let at = SNAPPY_HEADER.length; window.ensure(at, 4) >= 4; ) {
+  for (let at = SNAPPY_HEADER.length; window.ensure(at, 4) >= 4;) {
     const compressedBytes = window.memory.readUInt32BE(at - window.baseBytes);
     at += 4;
     if (compressedBytes > MAX_BLOCK_BYTES || window.ensure(at, compressedBytes) < compressedBytes) return;

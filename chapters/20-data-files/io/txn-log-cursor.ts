@@ -119,7 +119,7 @@ export async function readEntries(disk: Disk, path: string, range: ByteRange): P
   if (sizeBytes < range.endBytes - range.startBytes) return null;
   const view = new DataView(memory.buffer, memory.byteOffset, sizeBytes);
   const txns: StoredTxn[] = [];
-  for (let at = 0; at < sizeBytes; ) {
+  for (let at = 0; at < sizeBytes;) {
     if (at + HEADER_BYTES > sizeBytes) return null;
     const start = at + ENTRY_PREFIX_BYTES;
     const end = start + view.getUint32(at + LENGTH_OFFSET);

@@ -59,7 +59,7 @@ export async function sendFile(file: DiskFile, response: ServerResponse): Promis
 }
 
 async function* readChunks(file: DiskFile): AsyncGenerator<Buffer, void> {
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
     const readBytes = await file.readAsync(chunk, offset);
     if (readBytes === 0) return;

@@ -7,7 +7,7 @@
  * The exception is a heap so small that the young generation alone can fill it. V8's next full collection could then be the
  * fatal one, so a collection is forced just before that.
  */
-import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from 'node:perf_hooks';
+import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { GCProfiler, getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { HEAP_WARNING } from '#26-monitoring/memory/memory-alarm.js';
@@ -43,7 +43,7 @@ export class LiveHeap {
     this.limitBytes = limitBytes;
     new PerformanceObserver((list) => {
       for (const entry of list.getEntries()) {
-        const { kind } = (entry as unknown as { detail: NodeGCPerformanceDetail }).detail;
+        const { kind } = (entry as unknown as { detail: { kind: number } }).detail;
         this.unreadCollections++;
         if (kind === constants.NODE_PERFORMANCE_GC_MAJOR) this.hasUnreadFullCollection = true;
       }

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
 import { QuorumPacket } from '#05-jute/records/quorum.js';
@@ -67,9 +67,9 @@ const learnerPacket: fc.Arbitrary<LearnerPacket> = fc.oneof(
 
 const readRecord = (encoded: Buffer): QuorumPacket => QuorumPacket.read(new BinaryInputArchive(encoded));
 
-test('every type of packet survives a round trip', () => {
+test('every type of packet survives a round trip', async () => {
   const seenTypes = new Set<number>();
-  fc.assert(
+  await fc.assert(
     fc.property(leaderPacket, learnerPacket, (fromLeader, fromLearner) => {
       for (const [packet, sender] of [
         [fromLeader, 'leader'],
@@ -86,9 +86,9 @@ test('every type of packet survives a round trip', () => {
   expect(seenTypes).toEqual(new Set(Object.values(PacketType)));
 });
 
-test('session payloads survive a round trip', () => {
+test('session payloads survive a round trip', async () => {
   const sessions = fc.array(fc.record({ id: anySession, timeoutMs: fc.integer() }));
-  fc.assert(
+  await fc.assert(
     fc.property(sessions, fc.record({ sessionId: anySession, isOpen: fc.boolean() }), (active, result) => {
       expect([...decodeSessions(encodeSessions(active))]).toEqual(active);
       expect(decodeRevalidateResult(encodeRevalidateResult(result))).toEqual(result);
@@ -96,14 +96,14 @@ test('session payloads survive a round trip', () => {
   );
 });
 
-test('garbage either decodes or throws a ChannelError', () => {
+test('garbage either decodes or throws a ChannelError', async () => {
   const record = fc.record({
     type: fc.integer({ min: -1, max: 21 }),
     zxid: anyZxid,
     data: fc.option(bytes(0)),
     authinfo: identities,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(record, (garbage) => {
       const decoders = [
         () => decodePacket(garbage, 'leader'),

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Connection } from '#00-introduction/world.js';
 import { CHUNK_BYTES, PacketQueue } from '#29-zab/channel/packet-queue.js';
@@ -28,7 +28,7 @@ function slowConnection() {
   return { connection, received, socket: connection as unknown as Connection };
 }
 
-test('bytes leave in order and unchanged, whenever the socket fills up and drains', () => {
+test('bytes leave in order and unchanged, whenever the socket fills up and drains', async () => {
   const step = fc.oneof(fc.constantFrom(1, 30, 70_000, 300_000), fc.constantFrom('write', 'fill', 'drain', 'move'));
   const property = fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
     const { connection, received, socket } = slowConnection();
@@ -52,7 +52,7 @@ test('bytes leave in order and unchanged, whenever the socket fills up and drain
     expect([queue.sizeBytes, queue.packetCount]).toEqual([0, 0]);
     expect(Buffer.concat(received).equals(Buffer.concat(sent))).toBe(true);
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
 test('small packets that wait for the socket are packed into full chunks', () => {

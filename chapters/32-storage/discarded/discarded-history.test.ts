@@ -192,7 +192,7 @@ describe('compareHistories', () => {
 
   test('a prefix of a history is superseded by it', async () => {
     for (let seed = 1; seed <= 15; seed++) {
-      const history = new ModelHistory([create('/kept')]).continueWith(ModelHistory.random(seed, 60), 1);
+      const history = new ModelHistory([create('/kept')]).continueWith(await ModelHistory.random(seed, 60), 1);
       for (const length of [1, 10, 30, 59]) expect(await relate(history, history, length)).toBe('superseded');
     }
   });

@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
 import { createCompressor } from '#20-data-files/io/snapshot-compression.js';
@@ -30,7 +30,7 @@ test('a body is saved whole if it starts like a snapshot, and not at all otherwi
   const codecs = fc.constantFrom<SnapshotCompression>('none', 'gz', 'snappy');
   const magics = fc.constantFrom('ZKSN', 'ZKLG', '', '\x1f\x8b', '\x82SNAPPY\0');
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       codecs,
       magics,
       fc.uint8Array(),

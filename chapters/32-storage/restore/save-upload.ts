@@ -63,7 +63,7 @@ async function readHead(
 /** Appends chunks to `start` until it has `minBytes`, or the body ends. */
 async function extend(start: Buffer, chunks: AsyncIterator<Uint8Array>, minBytes: number): Promise<Buffer> {
   const parts: Uint8Array[] = [start];
-  for (let sizeBytes = start.length; sizeBytes < minBytes; ) {
+  for (let sizeBytes = start.length; sizeBytes < minBytes;) {
     const next = await chunks.next();
     if (next.done) break;
     parts.push(next.value);

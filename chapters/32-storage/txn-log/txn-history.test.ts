@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
@@ -55,7 +55,7 @@ test('the limit counts exactly the missing transactions, across log files and ep
     starts: fc.constantFrom('nothing', 'nothing', 'file', 'epoch'),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 2, maxLength: 20 }), fc.nat(), async (steps, choice) => {
+    fc.property(fc.array(step, { minLength: 2, maxLength: 20 }), fc.nat(), async (steps, choice) => {
       const logs: Transaction[][] = [];
       let [epoch, counter] = [1, 0];
       for (const { dataBytes, starts } of steps) {

@@ -52,7 +52,7 @@ let isStdoutClosed = false;
 function printSync(line: string): void {
   if (isStdoutClosed) return;
   const bytes = Buffer.from(`${line}\n`);
-  for (let written = 0; written < bytes.length; ) {
+  for (let written = 0; written < bytes.length;) {
     try {
       written += writeSync(1, bytes, written);
     } catch (error) {

@@ -182,7 +182,7 @@ const INTERACTIVE_HELP = [
 
 /** Prints the levels or paths that the user selects, until the last level has been shown or input ends. */
 async function compareInteractively(comparison: SizeComparison, { out, prompt }: Terminal): Promise<void> {
-  for (let depth = 0; depth < comparison.depth; ) {
+  for (let depth = 0; depth < comparison.depth;) {
     for (const line of [`Current depth is ${depth}`, ...INTERACTIVE_HELP]) out(line);
     const answer = await prompt('');
     if (answer === null) return;

@@ -50,7 +50,7 @@ function createChainCheck(event: string, script: string): () => boolean {
   const variables = [`npm_lifecycle_event=${event}\0`, script && `npm_lifecycle_script=${script}\0`];
   const isInScript = (pid: number): boolean => variables.every((text) => readProc(pid, 'environ').includes(text));
   const chain: { readonly pid: number; readonly parent: number }[] = [];
-  for (let pid: number | null = process.pid; pid !== null && isInScript(pid); ) {
+  for (let pid: number | null = process.pid; pid !== null && isInScript(pid);) {
     const parent = parentOf(pid);
     if (parent !== null) chain.push({ pid, parent });
     pid = parent;

@@ -207,7 +207,7 @@ class RealConnection implements Connection {
   setHandler(handler: ConnectionHandler): void {
     invariant('connection-handler-is-set-once', this.handler === null);
     this.handler = handler;
-    this.socket.on('data', (chunk) => {
+    this.socket.on('data', (chunk: Buffer) => {
       if (!this.ended) handler.data(chunk);
     });
     this.socket.once('close', () => {

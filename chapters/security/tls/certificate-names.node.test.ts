@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { CertificateNames } from '#security/tls/certificate-names.node.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
@@ -38,12 +38,12 @@ test('only the most specific common name counts', () => {
   expect(String(namesOf([], 'O=Example'))).toBe('no host');
 });
 
-test('no punctuation in a SAN makes it match another host or break a log line', () => {
+test('no punctuation in a SAN makes it match another host or break a log line', async () => {
   const piece = fc.constantFrom('zoo1', 'DNS:', ', ', ',', '"', '\\', '\0', '\n', ' ', 'IP Address:');
   const san = fc.array(piece, { minLength: 2, maxLength: 8 }).map((pieces) => pieces.join(''));
   const holds = (name: string): boolean => {
     const names = namesOf([name]);
     return !names.includes('zoo1') && !String(names).includes('\n');
   };
-  fc.assert(fc.property(san, holds), { numRuns: 200 });
+  await fc.assert(fc.property(san, holds), { numRuns: 200 });
 });

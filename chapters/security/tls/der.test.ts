@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { childAt, childrenOf, contentOf, DerError, objectIdOf, readDer } from '#security/tls/der.js';
 
@@ -31,9 +31,9 @@ test.each([
   expect(() => parse(hex)).toThrow(DerError);
 });
 
-test('arbitrary bytes either decode or fail with a DerError', () => {
+test('arbitrary bytes either decode or fail with a DerError', async () => {
   const value = fc.tuple(fc.nat(0x3f), fc.uint8Array({ maxLength: 20 }));
-  fc.assert(
+  await fc.assert(
     fc.property(value, ([tag, content]) => {
       try {
         contentOf(readDer(Buffer.from([tag, content.length, ...content])));

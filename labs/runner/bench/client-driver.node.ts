@@ -21,7 +21,7 @@ async function runFor(operations: readonly Operation[], limitMs: number): Promis
   const stopwatch = new Stopwatch();
   const startMs = performance.now();
   const loop = async (operation: Operation): Promise<void> => {
-    for (let beforeMs = startMs; beforeMs < startMs + limitMs; ) {
+    for (let beforeMs = startMs; beforeMs < startMs + limitMs;) {
       await operation();
       const nowMs = performance.now();
       stopwatch.record(nowMs - beforeMs);

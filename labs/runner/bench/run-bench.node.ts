@@ -121,7 +121,7 @@ async function measureRounds(
 async function warmUpNode(contender: Contender, workload: LabWorkload, seconds: number): Promise<void> {
   const endMs = performance.now() + WARM_UP_FACTORS.perServer * contender.pids.length * seconds * 1000;
   const runSeconds = seconds / 2;
-  for (let operations = 0; operations < WARM_UP_OPERATIONS && performance.now() < endMs; ) {
+  for (let operations = 0; operations < WARM_UP_OPERATIONS && performance.now() < endMs;) {
     operations += (await workload.run(contender, runSeconds * 1000)).opsPerSecond * runSeconds;
   }
 }

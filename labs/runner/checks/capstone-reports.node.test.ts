@@ -1,5 +1,5 @@
 /** What a step of the capstone reports must be true of the histories and the run that it prints. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import ts from 'typescript';
 import { describe, expect, test, vi } from 'vitest';
 import * as api from '#33-outlook/capstone/zab-api.js';
@@ -88,7 +88,7 @@ describe('a headline', () => {
     return fc.record({ original: fc.constant(original), committed: prefix, copies: fc.tuple(copy, copy, copy) });
   });
 
-  test('is true of the histories that it prints, whatever the servers have', () => {
+  test('is true of the histories that it prints, whatever the servers have', async () => {
     const harms = new Set<string | undefined>();
     const property = fc.property(cases, fc.shuffledSubarray([1, 2, 3]), ({ committed, copies }, order) => {
       const { ensemble, clients, serve } = start(copies, committed);
@@ -101,11 +101,11 @@ describe('a headline', () => {
       for (const [, id, history] of failure.got.matchAll(/server (\d)[^[]* serve[sd] \[(.*?)\]/g))
         expect(history).toBe(copies[Number(id) - 1]?.join(' '));
     });
-    fc.assert(property, { numRuns: 2000 });
+    await fc.assert(property, { numRuns: 2000 });
     expect(harms).toEqual(new Set(['lost', 'repeated', 'extra', 'out of order']));
   });
 
-  test('names a follower that has no prefix of a correct history, and never its leader', () => {
+  test('names a follower that has no prefix of a correct history, and never its leader', async () => {
     const property = fc.property(cases, fc.shuffledSubarray([1, 2], { minLength: 2 }), (each, order) => {
       const { original, committed, copies } = each;
       const { serve } = start([original, copies[0]], committed);
@@ -114,7 +114,7 @@ describe('a headline', () => {
       if (isPrefix) expect(failure).toBeUndefined();
       else expect(/server \d/.exec(failure?.got ?? '')?.[0]).toBe('server 2');
     });
-    fc.assert(property, { numRuns: 1000 });
+    await fc.assert(property, { numRuns: 1000 });
   });
 
   test.each([

@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { zipSync } from 'fflate';
 import { packTar } from 'modern-tar';
 import { expect, test } from 'vitest';
@@ -62,7 +62,7 @@ test('archives share a budget of members and of inflated bytes', async () => {
 test('a damaged archive yields a reason, and a zip never yields other contents', async () => {
   const originals = [zipOf('a/b.ts'), await tarOf('a/b.ts'), gzipSync(await tarOf('a/b.ts'))];
   const edits = fc.array(fc.tuple(fc.nat(600), fc.nat(255)), { minLength: 1, maxLength: 3 });
-  const property = fc.asyncProperty(fc.nat(2), edits, fc.option(fc.nat(600)), async (kind, changes, length) => {
+  const property = fc.property(fc.nat(2), edits, fc.option(fc.nat(600)), async (kind, changes, length) => {
     const bytes = Buffer.from(originals[kind] as Buffer).subarray(0, length ?? undefined);
     for (const [at, value] of changes) bytes[at % bytes.length] = value;
     const result = await unpack(bytes).catch((error: Error) => error);

@@ -4,15 +4,7 @@ import type { SafetyInvariant } from './safety.js';
 import type { UnwrittenGap } from './unwritten.js';
 
 export type Layer =
-  | 'step'
-  | 'types'
-  | 'unit'
-  | 'simulation'
-  | 'comparison'
-  | 'search'
-  | 'budget'
-  | 'benchmark'
-  | 'corner';
+  'step' | 'types' | 'unit' | 'simulation' | 'comparison' | 'search' | 'budget' | 'benchmark' | 'corner';
 
 /** In report order. */
 export const LAYERS: readonly Layer[] = [

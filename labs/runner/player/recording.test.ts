@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { packRecording, type Recording, unpackRecording } from './recording.js';
 
@@ -11,8 +11,8 @@ const { value } = fc.letrec((tie) => ({
   ),
 }));
 
-test('unpacking restores any plain data, with its bigints', () => {
-  fc.assert(
+test('unpacking restores any plain data, with its bigints', async () => {
+  await fc.assert(
     fc.property(value, (steps) => {
       const recording = { hasClock: true, steps } as unknown as Recording;
       expect(unpackRecording(packRecording(recording))).toEqual(recording);

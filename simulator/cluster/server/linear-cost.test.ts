@@ -120,7 +120,7 @@ test('the search for recursive watches and quotas reads a deep path only a few t
     'charCodeAt',
     () => 1,
     () => {
-      for (let ancestor = path; ancestor !== '/'; ) ancestor = parentPath(ancestor);
+      for (let ancestor = path; ancestor !== '/';) ancestor = parentPath(ancestor);
     },
   );
   expect(characters).toBeLessThan(5 * path.length);

@@ -193,7 +193,7 @@ describe('a transcript', () => {
       const finished = script();
       if (!isStepping) await zoo.settle(finished);
       const seen: TranscriptEntry[] = [];
-      for (let isNew = isStepping; isNew; ) {
+      for (let isNew = isStepping; isNew;) {
         const entries = await zoo.step();
         seen.push(...entries);
         isNew = entries.length > 0;

@@ -138,7 +138,7 @@ function forEachSector(
   visit: (sector: number, start: number, end: number) => void,
 ): void {
   const end = position + bytes.length;
-  for (let start = position; start < end; ) {
+  for (let start = position; start < end;) {
     const sector = Math.floor(start / SECTOR_BYTES);
     const next = Math.min(end, (sector + 1) * SECTOR_BYTES);
     visit(sector, start, next);

@@ -72,7 +72,7 @@ function forEachPage(
   length: number,
   visit: (page: number, offset: number, done: number, count: number) => void,
 ): void {
-  for (let done = 0; done < length; ) {
+  for (let done = 0; done < length;) {
     const at = position + done;
     const offset = at % PAGE_BYTES;
     const count = Math.min(PAGE_BYTES - offset, length - done);

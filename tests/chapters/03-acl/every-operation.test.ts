@@ -124,7 +124,7 @@ async function loggedIn(port: number, userAndPassword: string): Promise<RawSessi
 async function loggedInBySasl(port: number, username: string, password: string): Promise<RawSession> {
   const session = await openSession(port);
   const client = new DigestMd5Client(CLIENT_SERVICE, { username, password }, new RealRandom());
-  for (let token: Buffer | null = Buffer.alloc(0); token !== null; ) {
+  for (let token: Buffer | null = Buffer.alloc(0); token !== null;) {
     const reply = await session.ok('sasl', { token });
     token = client.next(reply.token ?? Buffer.alloc(0));
   }

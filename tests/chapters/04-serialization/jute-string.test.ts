@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { juteStringByteLength, readJuteString, writeJuteString } from '#04-serialization/binary-archive.js';
 import { proves } from '#tests/harness/proves.js';
@@ -52,8 +52,8 @@ describe('strings are encoded one UTF-16 code unit at a time', () => {
     proves('JU-02');
   });
 
-  test('the result is UTF-8 if the string has no surrogates', () => {
-    fc.assert(
+  test('the result is UTF-8 if the string has no surrogates', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'grapheme' }), (text) => {
         fc.pre(!hasSurrogate(text));
         expect(encode(text)).toEqual(Buffer.from(text, 'utf8'));
@@ -65,8 +65,8 @@ describe('strings are encoded one UTF-16 code unit at a time', () => {
 });
 
 describe('strings are decoded as UTF-8', () => {
-  test('each surrogate becomes U+FFFD, and other characters are preserved', () => {
-    fc.assert(
+  test('each surrogate becomes U+FFFD, and other characters are preserved', async () => {
+    await fc.assert(
       fc.property(anyText, (text) => {
         expect(readBytes(encode(text))).toBe(text.replace(/[\ud800-\udfff]/g, '\ufffd'));
       }),
@@ -98,8 +98,8 @@ describe('strings are decoded as UTF-8', () => {
     expect(readHex(hex)).toBe(text);
   });
 
-  test('arbitrary bytes decode to a well-formed string', () => {
-    fc.assert(
+  test('arbitrary bytes decode to a well-formed string', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         const text = readBytes(bytes);
         expect(hasSurrogate(text.replace(/[\ud800-\udbff][\udc00-\udfff]/g, ''))).toBe(false);

@@ -134,7 +134,7 @@ async function countConflicts(count: number): Promise<number> {
   await zoo.settle(w0.create('/counter', '0'));
   let failures = 0;
   const addFiveTimes = async (client: ZooKeeper): Promise<void> => {
-    for (let done = 0; done < 5; ) {
+    for (let done = 0; done < 5;) {
       const { data, stat } = await client.getData('/counter');
       const answer = await formatOutcome(client.setData('/counter', String(Number(data) + 1), stat.version));
       if (answer === 'BadVersion') failures++;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
@@ -200,8 +200,8 @@ const anyText: fc.Arbitrary<string> = fc
     ].join('\n');
   });
 
-test('a configuration survives a round trip through toText', () => {
-  fc.assert(
+test('a configuration survives a round trip through toText', async () => {
+  await fc.assert(
     fc.property(anyText, (text) => {
       const quorum = parse(text);
       const reparsed = parse(quorum.toText());
@@ -213,14 +213,14 @@ test('a configuration survives a round trip through toText', () => {
   );
 });
 
-test('arbitrary text either parses or causes a one-line ConfigError', () => {
+test('arbitrary text either parses or causes a one-line ConfigError', async () => {
   const bytes = fc.string({ unit: 'binary', maxLength: 200 });
   const mutated = anyText.chain((text) =>
     fc
       .tuple(fc.nat(text.length), fc.nat(10), bytes)
       .map(([at, deleteCount, inserted]) => text.slice(0, at) + inserted + text.slice(at + deleteCount)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(bytes, mutated), (text) => {
       try {
         parse(text);

@@ -458,7 +458,7 @@ class AcceptedConnection {
 
   constructor(socket: Socket) {
     socket.on('error', () => {});
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       this.received = Buffer.concat([this.received, chunk]);
       this.wake();
     });

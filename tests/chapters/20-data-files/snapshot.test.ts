@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { DataNode } from '#01-data-model/data-node.js';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
@@ -141,7 +141,7 @@ describe('a snapshot', () => {
     expect(write(SMALL, end, 1).equals(write(SMALL, end, 100))).toBe(true);
   });
 
-  it('round-trips with any window size and read size', () => {
+  it('round-trips with any window size and read size', async () => {
     const node = fc.record({
       path: fc.string({ maxLength: 40 }).map((name) => `/n${name}`),
       data: fc.option(fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes))),
@@ -149,7 +149,7 @@ describe('a snapshot', () => {
       stat: fc.constant(STAT),
     });
     const session = fc.tuple(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }).map(sessionId), fc.integer());
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(session, { maxLength: 5 }),
         fc.array(fc.tuple(fc.bigInt({ min: 1n, max: 99n }), fc.constant(OPEN_ACL)), { maxLength: 5 }),

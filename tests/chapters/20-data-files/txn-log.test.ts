@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import { writeTransaction } from '#06-network-protocol/transactions/txn.js';
@@ -65,12 +65,12 @@ describe('a log entry', () => {
 });
 
 describe('reading a log', () => {
-  it('returns what was written, with any read size and any padding', () => {
+  it('returns what was written, with any read size and any padding', async () => {
     const data = fc.option(fc.uint8Array({ maxLength: 200 }).map((bytes) => Buffer.from(bytes)));
     const transactions = fc.array(fc.tuple(data, fc.option(fc.bigInt({ min: 0n, max: 2n ** 63n - 1n }))), {
       maxLength: 20,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(transactions, fc.nat(100), fc.integer({ min: 1, max: 400 }), (values, padding, readSizeBytes) => {
         const written = values.map(([bytes, digest], i) => createNode(i, bytes, digest));
         const { bytes, boundaries } = sampleLog(written, padding);
@@ -329,13 +329,13 @@ describe('a torn tail', () => {
     }
   });
 
-  it('is detected for any combination of unwritten sectors in the last batch', () => {
+  it('is detected for any combination of unwritten sectors in the last batch', async () => {
     const batch = sampleLog(
       Array.from({ length: 40 }, (_, i) => createNode(i, Buffer.alloc(180, 0x30 + i))),
       4096,
     );
     const synced = 3;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.boolean(), { minLength: 20, maxLength: 20 }), (lost) => {
         const bytes = Buffer.from(batch.bytes);
         const from = batch.boundaries[synced] as number;

@@ -171,14 +171,14 @@ describe('when the server removes empty containers,', () => {
     },
     'they create a persistent node without a warning, even if they race': async (run) => {
       const { alice } = run;
-      const useAll = () =>
+      const runAll = () =>
         Promise.all([
           new Sequence(alice, '/a/ids').next(),
           new Counter(alice, '/a/count').add(1),
           new Barrier(alice, '/a/gate').set(),
         ]);
-      await Promise.all([useAll(), sleep(alice.world, 20).then(useAll), sleep(alice.world, 40).then(useAll)]);
-      await useAll();
+      await Promise.all([runAll(), sleep(alice.world, 20).then(runAll), sleep(alice.world, 40).then(runAll)]);
+      await runAll();
       for (const path of ['/a/ids', '/a/count', '/a/gate']) await aboveLock(alice, path, async () => {});
       expect((await alice.getChildren('/a')).children.sort()).toEqual(['count', 'gate', 'ids']);
       expect(containerWarnings(run)).toEqual([]);

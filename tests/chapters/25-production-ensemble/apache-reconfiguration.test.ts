@@ -59,7 +59,7 @@ describeWithPeers([peers.apacheServer, peers.zkCli], 'a mixed ensemble', () => {
       };
       const change = async (reconfiguration: Reconfiguration): Promise<string> => {
         // If the change disconnects the client, its outcome is unknown. The change is idempotent, so retry it.
-        for (let isKnown = false; !isKnown; ) {
+        for (let isKnown = false; !isKnown;) {
           await admin.until('connected');
           isKnown = await admin.reconfigure(reconfiguration).then(() => true, ignoreConnectionLoss);
         }

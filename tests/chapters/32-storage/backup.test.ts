@@ -1,6 +1,6 @@
 /** Tests snapshots that are used without their log: a backup, or a fuzzy snapshot whose log is lost. */
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { newStat } from '#01-data-model/data-node.js';
 import type { DataTree } from '#01-data-model/data-tree.js';
@@ -37,7 +37,7 @@ test('a backup holds exactly the state at its zxid despite concurrent writes', a
     acl: 1,
   };
   await fc.assert(
-    fc.asyncProperty(before, during, async (earlier, later) => {
+    fc.property(before, during, async (earlier, later) => {
       fixture = new DataDirFixture();
       const database = await open();
       const model = new ModelTree();

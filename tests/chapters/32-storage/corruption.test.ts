@@ -16,7 +16,7 @@ import { DATABASE_SETTINGS, LOG_DIR, RECOVERY_SETTINGS, SNAPSHOT_DIR } from '#te
 import { DatabaseWorkload } from '#tests/fixtures/database-workload.js';
 import { ModelHistory } from '#tests/fixtures/model-history.js';
 
-const HISTORY = ModelHistory.random(3, 40);
+const HISTORY = await ModelHistory.random(3, 40);
 const IN_SNAPSHOT = 10;
 const LENGTH = 30;
 

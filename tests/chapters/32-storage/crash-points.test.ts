@@ -16,8 +16,8 @@ import { ModelHistory } from '#tests/fixtures/model-history.js';
 /** Small limits, so that the log rolls and snapshots are taken often. */
 const SETTINGS = { ...DATABASE_SETTINGS, snapCount: 8, txnLogSizeLimitBytes: 900, preAllocSizeBytes: 512 };
 
-const OURS = ModelHistory.random(1, 60);
-const OTHERS = ModelHistory.random(2, 60);
+const OURS = await ModelHistory.random(1, 60);
+const OTHERS = await ModelHistory.random(2, 60);
 const TWO_EPOCHS = OURS.continueWith(OTHERS, 10, true);
 /** Larger than a snapshot slice, so that transactions are applied between slices. */
 const LARGE = ''.padEnd(270_000, '.');

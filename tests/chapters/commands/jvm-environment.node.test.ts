@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, chownSync, mkdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readEnvFile } from '#07-standalone-startup/config/env-file.js';
 import type { Environment } from '#07-standalone-startup/config/jvm-flags.js';
@@ -184,7 +184,7 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
     expect(load(dir)).toEqual({ ...REQUIRED, warnings: [expect.stringMatching(/java.env .*make it readable/)] });
   });
 
-  test('whatever the reader of plain assignments accepts has the same value in Bash', () => {
+  test('whatever the reader of plain assignments accepts has the same value in Bash', async () => {
     const unit = fc.constantFrom(
       ...'"\'\\$;#=\n x{},*',
       '\\\n',
@@ -197,7 +197,7 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
       '"$A"',
       '\nexport A=',
     );
-    const cases = fc.sample(fc.string({ unit, maxLength: 9 }), 3000).flatMap((rest) => {
+    const cases = (await fc.sample(fc.string({ unit, maxLength: 9 }), 3000)).flatMap((rest) => {
       const text = `A=1;A=${rest}\n`;
       const { variables, error } = readEnvFile(text, {});
       return error === '' ? [{ text, value: variables.A }] : [];

@@ -33,7 +33,7 @@ export function* readRawEntries(
   fromBytes: number = FILE_HEADER_BYTES,
 ): Generator<RawLogEntry, void, undefined> {
   const window = new ByteWindow(source);
-  for (let startBytes = fromBytes; ; ) {
+  for (let startBytes = fromBytes; ;) {
     if (window.ensure(startBytes, ENTRY_PREFIX_BYTES) < ENTRY_PREFIX_BYTES) return;
     const bodyBytes = window.memory.readInt32BE(startBytes - window.baseBytes + 8);
     if (bodyBytes < MIN_BODY_BYTES || bodyBytes > MAX_STORED_BYTES) return;

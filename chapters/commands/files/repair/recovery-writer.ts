@@ -106,7 +106,7 @@ function writeLog(disk: Disk, segments: readonly LogSegment[], directory: string
 function copyBytes(source: ByteSource, startBytes: number, endBytes: number, into: DiskFile, at: number): number {
   const chunk = new Uint8Array(0x4_0000);
   let written = at;
-  for (let from = startBytes; from < endBytes; ) {
+  for (let from = startBytes; from < endBytes;) {
     const read = source.read(chunk.subarray(0, Math.min(chunk.length, endBytes - from)), from);
     if (read === 0) break;
     into.writeNow(chunk.subarray(0, read), written);

@@ -81,7 +81,7 @@ export class SizeComparison {
   }
 
   private compare(leftNodes: Iterator<Subtree>, rightNodes: Iterator<Subtree>): void {
-    for (let a = leftNodes.next(), b = rightNodes.next(); !a.done || !b.done; ) {
+    for (let a = leftNodes.next(), b = rightNodes.next(); !a.done || !b.done;) {
       const order = a.done ? 1 : b.done ? -1 : this.comparePaths(a.value, b.value);
       if (order === 0) this.printMatched(a.value, b.value);
       else if (order < 0) this.printUnmatched('left', a.value);

@@ -83,7 +83,7 @@ function* readLines(file: number, startBytes: number, endBytes: number): Generat
   const chunk = Buffer.alloc(CHUNK_BYTES);
   const decoder = new StringDecoder();
   let partialLine = '';
-  for (let at = startBytes; at < endBytes; ) {
+  for (let at = startBytes; at < endBytes;) {
     const read = readSync(file, chunk, 0, Math.min(chunk.length, endBytes - at), at);
     at += read;
     const lines = (partialLine + decoder.write(chunk.subarray(0, read))).split('\n');
@@ -104,7 +104,7 @@ function mergeAll<T>(runs: readonly Iterator<Entry<T>>[]): Iterator<Entry<T>> {
 }
 
 function* merge<T>(earlier: Iterator<Entry<T>>, later: Iterator<Entry<T>>): Generator<Entry<T>, void> {
-  for (let a = earlier.next(), b = later.next(); !a.done || !b.done; ) {
+  for (let a = earlier.next(), b = later.next(); !a.done || !b.done;) {
     if (b.done || (!a.done && a.value[0] <= b.value[0])) {
       yield a.value;
       a = earlier.next();

@@ -3,7 +3,7 @@
  * `ArchiveError`.
  */
 import { Buffer } from 'node:buffer';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ArchiveError, BinaryInputArchive, BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { RecordType } from '#04-serialization/record-type.js';
@@ -39,8 +39,8 @@ describe('the set of records', () => {
 describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((type) => [type.name, type] as const))(
   '%s',
   (_name, type) => {
-    it('round-trips', () => {
-      fc.assert(
+    it('round-trips', async () => {
+      await fc.assert(
         fc.property(recordArbitrary(type), (record) => {
           const archive = new BinaryInputArchive(serialize(type, record));
           const decoded = type.read(archive);
@@ -52,8 +52,8 @@ describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((typ
       );
     });
 
-    it('throws an ArchiveError if the input is truncated anywhere', () => {
-      fc.assert(
+    it('throws an ArchiveError if the input is truncated anywhere', async () => {
+      await fc.assert(
         fc.property(recordArbitrary(type), (record) => {
           const all = serialize(type, record);
           for (let end = 0; end < all.length; end++) {
@@ -64,8 +64,8 @@ describe.each([...ALL_RECORDS, Point, EveryType as RecordType<unknown>].map((typ
       );
     });
 
-    it('throws only ArchiveError on arbitrary input', () => {
-      fc.assert(
+    it('throws only ArchiveError on arbitrary input', async () => {
+      await fc.assert(
         fc.property(fc.uint8Array({ maxLength: 200 }), (randomBytes) => {
           const thrown = thrownBy(() => type.read(new BinaryInputArchive(Buffer.from(randomBytes))));
           expect(thrown === null || thrown instanceof ArchiveError).toBe(true);

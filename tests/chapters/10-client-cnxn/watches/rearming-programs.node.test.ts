@@ -3,7 +3,7 @@
  * wrapper, so the client cannot tell them apart by their code. No wanted call may be lost, and drops must not multiply them.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { setCallTracker, type WatcherCall } from '#10-client-cnxn/watches/rearming.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
@@ -90,7 +90,7 @@ test('watcher programs lose no wanted call, and the calls per drop do not grow',
     starters: fc.array(starters, { maxLength: 2 }),
     steps: fc.array(steps, { maxLength: 8 }),
   });
-  const property = fc.asyncProperty(programs, async (program) => {
+  const property = fc.property(programs, async (program) => {
     const run = await Run.start();
     for (const [index, loader] of program.loaders.entries()) void load(run, `loader ${index}`, loader, loader.first);
     for (const [index, starter] of program.starters.entries()) start(run, `starter ${index}`, starter);

@@ -1,7 +1,7 @@
 /** Damages a data directory at random, and compares what `check` and `repair` say with what a server does. */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { DataTree } from '#01-data-model/data-tree.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
@@ -35,8 +35,8 @@ const FUZZY_LENGTH = 4;
  * Every log and every fuzzy range ends with a `setData`. Files do not reveal the loss of a transaction that changes
  * neither a digest nor a znode's zxid.
  */
-function historyOf({ isMember }: Setup): ModelHistory {
-  const operations = fc.sample(operationArbitrary, { seed: 5, numRuns: LOG_LENGTH * LOG_COUNT });
+async function historyOf({ isMember }: Setup): Promise<ModelHistory> {
+  const operations = await fc.sample(operationArbitrary, { seed: 5, numRuns: LOG_LENGTH * LOG_COUNT });
   operations[0] = { does: 'create', path: '/marker', kind: 'persistent', data: '', acl: 1 };
   operations[LOG_LENGTH + 1] = { does: 'create', path: '/lease', kind: 'ttl', data: '', acl: 1 };
   return new ModelHistory(
@@ -157,11 +157,11 @@ test.each<Setup>([
   { isMember: true, hasDigests: true, allowsTtl: false },
 ])('check agrees with the server, and repair is exact or says that it is not: %j', async (setup) => {
   const root = testDirectory();
-  const history = historyOf(setup);
+  const history = await historyOf(setup);
   const original = await writeFiles(setup, history);
   const outcomes = new Set<string>();
   let runs = 0;
-  const property = fc.asyncProperty(fc.array(damageArbitrary, { maxLength: 5 }), async (damages) => {
+  const property = fc.property(fc.array(damageArbitrary, { maxLength: 5 }), async (damages) => {
     const files = new Map(original);
     for (const each of damages) damage(files, each);
     const directory = join(root, String(runs++));

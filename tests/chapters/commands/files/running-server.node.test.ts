@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
@@ -17,12 +17,12 @@ import { testDirectory, writeFileIn } from '#tests/harness/temp-directories.node
 import { spawnManaged } from '#tests/processes/child-process.node.js';
 import { programArguments, runZoowalk, startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
-test('a log that grows with every read ends cleanly, after every entry that it had at first', () => {
+test('a log that grows with every read ends cleanly, after every entry that it had at first', async () => {
   const { bytes, boundaries } = sampleLog(
     Array.from({ length: 60 }, (_, i) => createNode(i + 1, Buffer.alloc(20_000, 1))),
   );
   const paddings = fc.constantFrom(0, 1000, 3 * DEFAULT_WINDOW_BYTES);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(30), fc.nat(20), paddings, (initialCount, entriesPerRead, paddingBytes) => {
       let count = initialCount;
       const contents = () => Buffer.concat([bytes.subarray(0, boundaries[count]), Buffer.alloc(paddingBytes)]);

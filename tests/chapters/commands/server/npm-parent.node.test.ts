@@ -37,7 +37,7 @@ describe.skipIf(!isLinux)('after npm has exited', { timeout: HANG_TIMEOUT_MS }, 
     else npm.stdin?.end('\n');
     await once(npm, 'exit');
     process.kill(pid, 'SIGTERM');
-    return JSON.parse((await lines.next()).value);
+    return JSON.parse((await lines.next()).value as string);
   }
 
   test.each([

@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as asn1 from 'asn1js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { childAt, childrenOf, contentOf, type DerValue, encodingOf, readDer, tagOf } from '#security/tls/der.js';
 import { loadKeyStore, loadTrustStore } from '#security/tls/key-store.node.js';
@@ -77,11 +77,11 @@ test('a BER file with indefinite lengths and segmented strings, as Bouncy Castle
   expect(loadKeyStore(path, PASSWORD)[0]).toEqual(loadKeyStore(original, PASSWORD)[0]);
 });
 
-test('a corrupt file yields the original certificates or an error that names the file', () => {
+test('a corrupt file yields the original certificates or an error that names the file', async () => {
   const original = readFileSync(certManagerTrustStore('LegacyRC2'));
   const expected = loadTrustStore(certManagerTrustStore('LegacyRC2'), PASSWORD);
   const path = newPath();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(original.length - 1), fc.nat(255), fc.boolean(), (index, byte, isTruncated) => {
       writeFileSync(
         path,

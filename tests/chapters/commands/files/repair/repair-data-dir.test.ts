@@ -1,7 +1,7 @@
 /** Tests of repairing corrupt data directories: what is recovered, and what is reported as lost. */
 import { Buffer } from 'node:buffer';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { type Disk, DiskError } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
@@ -331,7 +331,7 @@ describe('an epoch change whose zxids show no gap', () => {
   });
 });
 
-test('after arbitrary corruption, exactly the intact, contiguous prefix of the history is recovered', () => {
+test('after arbitrary corruption, exactly the intact, contiguous prefix of the history is recovered', async () => {
   const logs = [FIRST, SECOND, THIRD];
   const snapshots = ['snapshot.0', 'snapshot.8', 'snapshot.10'].map((name) => `${SNAPSHOT_DIR}/${name}`);
   const files = [...logs, ...snapshots];
@@ -350,7 +350,7 @@ test('after arbitrary corruption, exactly the intact, contiguous prefix of the h
       fc.nat(700).map((length) => new Uint8Array(length)),
     ),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(corruption, { maxLength: 4 }), (corruptions) => {
       for (const [path, bytes] of original) stored.corrupt(path, () => bytes);
       for (const { path, at, bytes } of corruptions) {
