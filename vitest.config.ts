@@ -24,12 +24,7 @@ function project(test: NonNullable<TestProjectInlineConfiguration['test']>): Tes
       setupFiles: 'tests/harness/file-setup.node.ts',
       testTimeout: GUARD_MS,
       hookTimeout: GUARD_MS,
-      env: {
-        NODE_ENV: 'test',
-        // Node.js 20 parses these certificates at every start, which can triple its startup time. Only npm needs them.
-        NODE_EXTRA_CA_CERTS: '',
-        ZOOWALK_REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? '',
-      },
+      env: { NODE_ENV: 'test' },
       ...test,
     },
   };

@@ -5,12 +5,12 @@
 #
 # With your own configuration: docker run --volume ./conf:/conf zoowalk server /conf/zoo.cfg
 
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /source
 COPY . .
 RUN npm ci && npm pack
 
-FROM node:24-slim
+FROM node:26-slim
 COPY --from=build /source/zoowalk-*.tgz /tmp/
 RUN npm install --global /tmp/zoowalk-*.tgz && rm /tmp/zoowalk-*.tgz \
     && mkdir /data && chown node:node /data

@@ -85,7 +85,7 @@ async function bundle(input: InputOptions, output: OutputOptions): Promise<void>
     ...input,
     cwd: project,
     platform: 'node',
-    transform: { ...input.transform, target: 'node20' },
+    transform: { ...input.transform, target: 'node26' },
     // The source maps already name each module.
     experimental: { attachDebugInfo: 'none' },
     output: {

@@ -12,7 +12,7 @@ test.skipIf(isWindows)("CI fails if a learner's file is committed, and if git ca
   for (const folder of ['.ci', 'bin', 'labs/11-session-buckets']) mkdirSync(join(cwd, folder), { recursive: true });
   copyFileSync(projectPath('.ci/run'), join(cwd, '.ci/run'));
   // The run ends at its second step.
-  for (const name of ['micromamba', 'npm']) writeFileSync(join(cwd, 'bin', name), 'exit 1', { mode: 0o755 });
+  writeFileSync(join(cwd, 'bin', 'npm'), 'exit 1', { mode: 0o755 });
   const env = { ...process.env, PATH: `${cwd}/bin:${process.env.PATH}` };
   const result = () =>
     /(\w+) +No learner's/.exec(spawnSync('bash', ['.ci/run'], { cwd, env, encoding: 'utf8' }).stdout)?.[1];

@@ -6,11 +6,8 @@
  * The program runs in this process, so signals and exit codes are its own. Node.js 12 must be able to parse this file,
  * and it can use no package.
  */
-const [major, minor] = process.versions.node.split('.').map(Number);
-// These versions can `require` an ES module. On others, npm leaves out the bundler's binary.
-if (!(major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19))) {
-  const fix = 'install 22.12 or later (20.19 also works), and then run npm ci';
-  fail(`Node.js ${process.versions.node} is too old: ${fix}.`, 'Node.js');
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  fail(`Node.js ${process.versions.node} is too old: install 26 or later, and then run npm ci.`, 'Node.js');
 }
 
 const { existsSync, readFileSync } = require('node:fs');

@@ -41,7 +41,7 @@ const FILES = {
 const NO_PACKAGES = { 'node_modules/.package-lock.json': null, 'node_modules/tsx/index.js': null };
 
 function launch(setup: Setup): Promise<RunResult> {
-  const { program = 'main.js', args = [], version = '22.12.0', platform = 'linux', files } = setup;
+  const { program = 'main.js', args = [], version = '26.15.1', platform = 'linux', files } = setup;
   const { userAgent = 'npm/10.8.2' } = setup;
   const cwd = join(testDirectory(), 'José [a] & b (1)');
   const pretend = `Object.defineProperty(process.versions, 'node', { value: '${version}' });
@@ -59,9 +59,7 @@ function launch(setup: Setup): Promise<RunResult> {
 
 test.each<[string, Setup]>([
   ['Node.js 18.20.5 is too old', { version: '18.20.5' }],
-  ['Node.js 20.18.1 is too old', { version: '20.18.1' }],
-  ['Node.js 21.7.3 is too old', { version: '21.7.3' }],
-  ['Node.js 22.11.0 is too old', { version: '22.11.0' }],
+  ['Node.js 25.9.0 is too old', { version: '25.9.0' }],
   ['not installed: run npm ci.', { files: NO_PACKAGES }],
   ['not installed: run npm.cmd ci.', { files: NO_PACKAGES, platform: 'win32' }],
   ['not installed: run npm ci --include=dev.', { files: NO_PACKAGES, env: { NODE_ENV: 'production' } }],
@@ -87,7 +85,7 @@ test.each<[string, Setup]>([
 const PNPM = 'pnpm/10.33.0 npm/?';
 
 test.each<[string, string, Setup]>([
-  ['on Node.js 20.19', '', { version: '20.19.0' }],
+  ['on Node.js 26.0', '', { version: '26.0.0' }],
   ['in a pruned checkout', '', { program: 'dist/zoowalk.js', files: NO_PACKAGES }],
   ['with the packages of pnpm', '', { files: { 'node_modules/.package-lock.json': null } }],
   ["without pnpm's --", '11 --check -- x', { args: ['11', '--', '--check', '--', 'x'], userAgent: PNPM }],

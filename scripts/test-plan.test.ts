@@ -70,11 +70,6 @@ test('named parts run in full, and nothing else runs', () => {
   expect(argsOf(selectPlan({ only: ['answers'] }), 'answers')?.at(-1)).toBe('--');
 });
 
-test('--skip-portable leaves out one Vitest project', () => {
-  const plan = selectPlan({ only: [VITEST], skipPortable: true });
-  expect(argsOf(plan, VITEST)).toEqual(['run', '--project=!shared']);
-});
-
 test('the build ends before Vitest starts, Vitest before the site, and the other browsers and Wine run alone', () => {
   const stages = stagesOf(selectPlan({ only: ['wine', 'browsers', 'site', 'faults', VITEST, 'build', 'style'] }).parts);
   expect(stages.map((stage) => stage.map(({ name }) => name))).toEqual([

@@ -9,8 +9,6 @@ export interface PlanOptions {
   readonly only?: readonly string[];
   /** The names of parts to leave out. */
   readonly skip?: readonly string[];
-  /** Leaves out the test files that use no real sockets, timers or processes. */
-  readonly skipPortable?: boolean;
   /** Substrings of the paths of the only test files to run. */
   readonly filters?: readonly string[];
   /** Rewrites the figures and snapshots that differ. */
@@ -34,10 +32,9 @@ export function selectPlan(options: PlanOptions): TestPlan {
   const parts = plan.parts.filter(
     (part) => (only?.includes(part.name) ?? runsByDefault(part)) && !skip.includes(part.name),
   );
-  const projectFlags = options.skipPortable ? ['--project=!shared'] : [];
   // Vitest would take a filter after a bare `--update` for its value.
   const updateFlags = options.update ? ['--update=all'] : [];
-  return { ...plan, parts: withArguments(parts, VITEST, [...projectFlags, ...updateFlags, ...filters]) };
+  return { ...plan, parts: withArguments(parts, VITEST, [...updateFlags, ...filters]) };
 }
 
 function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, hasNamedParts: boolean): TestPlan {

@@ -18,7 +18,7 @@ export type SourceReader = (frame: JavaFrame) => readonly string[] | null;
 type OnProgress = (activity: string) => void;
 
 const SOURCES = join(PEERS_DIRECTORY, 'sources');
-const COPY_GOAL = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy';
+const COPY_GOAL = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy';
 
 /**
  * Reads the releases that the book links to.

@@ -31,7 +31,7 @@ test('without a scenario, it lists them in 80 columns', async () => {
 
 test.each([
   [['writ'], {}, 'there is no scenario "writ". To list them: npm run trace'],
-  [['write'], { JAVA_HOME: 'nowhere' }, 'Install JDK 17 or later'],
+  [['write'], { JAVA_HOME: 'nowhere' }, 'Install JDK 25 or later'],
   [['write'], { npm_lifecycle_event: 'trace', npm_config_debug: 'true' }, 'npm run trace write -- --debug'],
 ])('%j with %j says what to do', async (args, env, message) => {
   const { exitCode, stderr } = await trace(args, env);

@@ -38,7 +38,7 @@ const program = new Command('npm run trace')
   .usage('[scenario] -- [options]')
   .description(
     "Runs a scenario on Apache ZooKeeper's unmodified servers under a debugger and on Zoowalk, and prints the " +
-      'steps of both. Without a scenario, lists them. It needs JDK 17 or later, and Maven for the first download.',
+      'steps of both. Without a scenario, lists them. It needs JDK 25 or later, and Maven for the first download.',
   )
   .argument('[scenario]')
   .option('--detail', 'show every step, with its call stack')

@@ -16,9 +16,9 @@ jobs:
       matrix:
         parts: ['--skip answers,browsers,wine', --only answers, --only browsers, --only wine]
     runs-on: ubuntu-latest
-    # Maven, the JDK and the peers that are not written in Java come from Debian's packages.
+    # Maven and the peers that are not written in Java come from Debian's packages.
     container:
-      image: node:lts-bookworm
+      image: node:26-bookworm
       options: --init
     timeout-minutes: 240
     env:
@@ -27,6 +27,10 @@ jobs:
       - uses: actions/checkout@v5
       # The checkout belongs to the runner's user, so git would refuse it to the container's root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '25'
       - run: npm ci
       - if: matrix.parts != '--only wine'
         run: npm run setup:peers -- --all

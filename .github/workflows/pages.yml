@@ -28,7 +28,7 @@ jobs:
         uses: actions/configure-pages@v6
       - uses: actions/setup-node@v5
         with:
-          node-version: lts/*
+          node-version: 26
           cache: npm
           cache-dependency-path: |
             package-lock.json
@@ -37,7 +37,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: '17'
+          java-version: '25'
       - run: npm ci
       - run: npm run site:build
         env:

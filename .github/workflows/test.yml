@@ -18,32 +18,30 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: ['20.19', '26']
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: npm test
 
   full:
     runs-on: ubuntu-latest
-    # Maven, the JDK and the peers that are not written in Java come from Debian's packages.
+    # Maven and the peers that are not written in Java come from Debian's packages.
     container:
-      image: node:lts-bookworm
+      image: node:26-bookworm
       options: --init
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
       # The checkout belongs to the runner's user, so git would refuse it to the container's root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # .ci/run installs the newest Node with micromamba.
-      - uses: mamba-org/setup-micromamba@v3
+      - uses: actions/setup-java@v5
         with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
+          distribution: temurin
+          java-version: '25'
       - run: .ci/run

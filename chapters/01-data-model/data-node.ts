@@ -16,7 +16,6 @@ import { copyBytes, MAX_SLAB_DATA_BYTES, Slab, toUnpooledBuffer } from '#01-data
 import type { BinaryOutputArchive } from '#04-serialization/binary-archive.js';
 import type { StatPersisted } from '#05-jute/records/data.js';
 import type { SessionId, Zxid } from '#06-network-protocol/ids.js';
-import { longOf, lowerInt, upperInt } from '#runtime/long-halves.js';
 
 /** An intrusive doubly linked list in insertion order, so adding or removing a child takes constant time. */
 interface ChildList {
@@ -344,16 +343,12 @@ export class DataNode implements StatPersisted {
     child.nextSibling = null;
   }
 
-  /** Faster than `getBigInt64`, which V8 does not inline on Node.js 20. */
   private getLong(offset: number): bigint {
-    const { view } = this.slab;
-    return longOf(view.getInt32(this.recordOffset + offset), view.getInt32(this.recordOffset + offset + 4));
+    return this.slab.view.getBigInt64(this.recordOffset + offset);
   }
 
   private setLong(offset: number, value: bigint): void {
-    const { view } = this.slab;
-    view.setInt32(this.recordOffset + offset, upperInt(value));
-    view.setInt32(this.recordOffset + offset + 4, lowerInt(value));
+    this.slab.view.setBigInt64(this.recordOffset + offset, value);
   }
 
   private getTime(offset: number): number {

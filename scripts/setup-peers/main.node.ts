@@ -10,8 +10,8 @@ import { debianVersion, installDebianPackages } from './debian.node.js';
 const { all: includesApplications } = new Command('npm run setup:peers --')
   .description(
     'Installs the programs that Zoowalk is compared with, and prints their versions.\n\n' +
-      'Maven downloads Apache ZooKeeper and Curator into .peers/. That works on any system with Maven and JDK 17 or later. ' +
-      'Run as root on Debian, this command also installs Maven, a JDK and the other peers, such as kazoo and the C client.',
+      'Maven downloads Apache ZooKeeper and Curator into .peers/. That works on any system with Maven and JDK 25 or later. ' +
+      'Run as root on Debian, this command also installs Maven and the other peers, such as kazoo and the C client.',
   )
   .option('--all', 'also download Kafka and Dubbo (90 MB), for the tests of chapter 24')
   .addHelpText(

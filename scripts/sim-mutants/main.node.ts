@@ -62,7 +62,7 @@ const { files, mutants } = await instrument([...sources].map(([name, content]) =
 await build({
   input: resolve('scripts', 'sim-mutants', 'worker.node.ts'),
   platform: 'node',
-  transform: { target: 'node20' },
+  transform: { target: 'node26' },
   plugins: [{ name: 'mutants', load: (id) => files.find(({ name }) => name === id)?.content }],
   logLevel: 'silent',
   output: { file: BUNDLE, banner: STRYKER_STATE },

@@ -95,7 +95,7 @@ export class Deployment implements AsyncDisposable {
     const sources = files.map((file) => fileURLToPath(new URL(`./java/${file}`, import.meta.url)));
     const compiler = ['com.sun.tools.javac.Main', '-proc:none', '-d', this.directory, ...sources];
     const { exitCode, stderr } = await runProgram(javaBinary, [...this.jvmOptions('javac'), ...compiler]);
-    if (exitCode !== 0) throw new Error(`javac failed. It must be that of JDK 17 or later.\n${stderr}`);
+    if (exitCode !== 0) throw new Error(`javac failed. It must be that of JDK 25 or later.\n${stderr}`);
   }
 
   /**

@@ -32,7 +32,7 @@ const story = STORIES[application];
 const options = new Command(`npm run ${application} --`)
   .description(
     `${story.summary} It shows the znodes and watches before and after.\n\n` +
-      'It needs JDK 17 or later. On first use, Maven downloads about 45 MB into .peers/. ' +
+      'It needs JDK 25 or later. On first use, Maven downloads about 45 MB into .peers/. ' +
       'All programs listen on loopback only, and their data is removed at the end.',
   )
   .option('--pause', 'wait for Enter before the kill and at the end, so that you can look around with npm run cli')

@@ -17,12 +17,12 @@ function createJavaHome(version: string, tools: readonly string[]): string {
 
 test.each([
   ['1.8.0_402', ['java', 'javac'], 'Java 1.8.0_402'],
-  ['11.0.30', ['java', 'javac'], 'Java 11.0.30'],
-  ['21', ['java'], 'Java 21 without a compiler'],
-  ['21', [], 'no bin/java that runs'],
+  ['21.0.9', ['java', 'javac'], 'Java 21.0.9'],
+  ['25', ['java'], 'Java 25 without a compiler'],
+  ['25', [], 'no bin/java that runs'],
 ])('Java %s with %j is refused in one sentence', (version, tools, found) => {
   const JAVA_HOME = createJavaHome(version, tools);
-  const advice = 'Install JDK 17 or later and set JAVA_HOME to its directory';
+  const advice = 'Install JDK 25 or later and set JAVA_HOME to its directory';
   expect(() => assertJdkInstalled({ JAVA_HOME })).toThrow(`${advice}: JAVA_HOME (${JAVA_HOME}) has ${found}.`);
   expect(() => assertJdkInstalled({ PATH: join(JAVA_HOME, 'bin') })).toThrow(`${advice}: the PATH has ${found}.`);
 });
@@ -34,8 +34,8 @@ test.skipIf(isWindows)("a launcher such as macOS's /usr/bin/java counts only if 
     return findJdkTool('javac', { PATH });
   };
   expect(findThrough('echo Unable to locate a Java Runtime. >&2; exit 1')).toBeNull();
-  const home = createJavaHome('21', ['java', 'javac']);
-  const lines = ['Picked up JAVA_TOOL_OPTIONS: -Da=version "1"', `  java.home = ${home}`, 'java version "21"'];
+  const home = createJavaHome('25', ['java', 'javac']);
+  const lines = ['Picked up JAVA_TOOL_OPTIONS: -Da=version "1"', `  java.home = ${home}`, 'java version "25"'];
   expect(findThrough(`printf '${lines.join('\\r\\n')}' >&2`)).toBe(join(home, 'bin', 'javac'));
 });
 

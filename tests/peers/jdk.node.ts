@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { projectPath } from '#tests/harness/project-files.node.js';
 
-const OLDEST_JAVA = 17;
+const OLDEST_JAVA = 25;
 
 /** Makes a JVM print the same text on every system and in every locale. They take precedence over JAVA_TOOL_OPTIONS. */
 export const UNIFORM_OUTPUT_OPTIONS: readonly string[] = [
   '-Dline.separator=\n',
   '-Duser.language=en',
   '-Duser.country=US',
-  ...['file', 'stdout', 'stderr', 'sun.stdout', 'sun.stderr'].map((name) => `-D${name}.encoding=UTF-8`),
+  ...['file', 'stdout', 'stderr'].map((name) => `-D${name}.encoding=UTF-8`),
 ];
 
 /** @returns the absolute path, or null if the tool is not installed or Java is too old */

@@ -52,7 +52,6 @@ export const peers = {
   dubbo: { ...javaPeer('Apache Dubbo', 'dubbo', 'javac', () => applicationJars('dubbo')), isOptional: true },
   jdk: {
     title: 'the JDK',
-    debianPackage: 'default-jdk-headless',
     isInstalled: () => findJdkTool('javac') !== null,
     version: javaVersion,
   },

@@ -29,7 +29,7 @@
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
-      <version>2.0.13</version>
+      <version>2.0.20</version>
     </dependency>
 
     <!-- Optional dependencies of ZooKeeper, in the versions that its distribution ships. -->
@@ -80,7 +80,7 @@
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-console-standalone</artifactId>
-      <version>1.14.2</version>
+      <version>6.1.3</version>
     </dependency>
   </dependencies>
 
@@ -89,7 +89,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.8.1</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>main</id>

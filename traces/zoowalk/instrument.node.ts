@@ -29,7 +29,7 @@ export async function bundleWithProbes(entryPoint: string, steps: readonly Step[
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     keepNames: true,
     logLevel: 'silent',
     external: ['tsx/esm/api'],

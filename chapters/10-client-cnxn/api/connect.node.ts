@@ -1,4 +1,6 @@
 /** The public `connect` function for Node.js, which adds the real network, clock and log, and TLS. */
+
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { X509Certificate } from 'node:crypto';
 import tls from 'node:tls';
@@ -9,7 +11,6 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { connectTimeout } from '#10-client-cnxn/session/connect-scope.js';
 import { NODE_DIAGNOSTICS } from '#10-client-cnxn/session/diagnostics.node.js';
-import { NODE_CALL_TRACKER } from '#10-client-cnxn/watches/call-tracker.node.js';
 import { setCallTracker } from '#10-client-cnxn/watches/rearming.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { isClosed } from '#runtime/node/closed-servers.node.js';
@@ -53,7 +54,7 @@ export interface NodeConnectOptions extends ConnectOptions {
  */
 export async function connect(connectString: string, options: NodeConnectOptions = {}): Promise<ZooKeeper> {
   checkOptions('connect options', options, { ...CONNECT_OPTIONS, tls: anything });
-  setCallTracker(NODE_CALL_TRACKER);
+  setCallTracker(new AsyncLocalStorage());
   const world = realWorld({ log: new RealLog({ level: 'warn' }) });
   const platform = { isPermanentlyClosed: isClosed, diagnostics: NODE_DIAGNOSTICS };
   if (!('tls' in options)) return connectIn(world, connectString, options, platform);

@@ -44,20 +44,19 @@ export interface WatcherCall {
 /** The watchers of one watch. */
 export type Watchers = Map<Watcher, { readonly lineage?: Lineage | undefined }>;
 
-/** Follows a call to a watcher across `await` and timers, on a platform that can. */
+/** Follows a call to a watcher across `await` and timers, on a platform that has `AsyncLocalStorage`. */
 export interface CallTracker {
-  /** Tracks the calls of the next few minutes. */
-  activate(): void;
   run(call: WatcherCall | undefined, callback: () => unknown): unknown;
-  current(): WatcherCall | undefined;
+  getStore(): WatcherCall | undefined;
 }
 
 /** The watcher on the call stack. */
 let running: WatcherCall | undefined;
 let tracker: CallTracker | null = null;
 
-export function setCallTracker(platformTracker: CallTracker | null): void {
-  tracker = platformTracker;
+/** Only the first call counts, because the watchers that are running keep their calls in its tracker. */
+export function setCallTracker(platformTracker: CallTracker): void {
+  tracker ??= platformTracker;
 }
 
 /** @param call omitted for a watcher without a lineage, which must not run as part of another watcher's call */
@@ -74,7 +73,6 @@ export function callWatcher(watcher: Watcher, event: WatchedEvent, call?: Watche
 export function allowReplacement(watcher: Watcher, lineages: readonly Lineage[]): Watcher {
   return (event) => {
     const stemsFromSessionEvent = event.type === 'None' || lineages.every(({ isMuted }) => isMuted);
-    if (stemsFromSessionEvent && event.state !== 'Closed') tracker?.activate();
     const byWatch = new Map(lineages.map((one) => [one.watch, one]));
     return callWatcher(watcher, event, { watcher, stemsFromSessionEvent, lineages: byWatch, replacements: new Map() });
   };
@@ -85,7 +83,7 @@ export function allowReplacement(watcher: Watcher, lineages: readonly Lineage[])
  * @returns a function that finds the watcher's lineage once the read has succeeded. A failed read replaces nothing.
  */
 export function lineageFinder(world: World, watcher: Watcher): (watch: string, others: Watchers) => Lineage {
-  const call = running ?? tracker?.current();
+  const call = running ?? tracker?.getStore();
   return (watch, others) => {
     const inherited = call?.lineages.get(watch);
     const isRearming = !!call && inherited?.world === world && isReplacement(watcher, call, watch, others);

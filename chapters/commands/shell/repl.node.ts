@@ -9,7 +9,7 @@ import { escapeControlCharacters } from '#runtime/printable.js';
 
 const CLEAR_LINE = '\r\u001b[K';
 
-/** Newer versions of readline end a line at these characters, so the line holds a lone surrogate in their place. */
+/** Readline ends a line at these characters, so the line holds a lone surrogate in their place. */
 const SEPARATOR_PLACEHOLDERS: ReadonlyMap<string, string> = new Map([
   ['\u2028', '\udc28'],
   ['\u2029', '\udc29'],
@@ -19,7 +19,7 @@ const SEPARATOR_PLACEHOLDERS: ReadonlyMap<string, string> = new Map([
 export async function runRepl(shell: Shell, stopped: AbortSignal): Promise<void> {
   if (stopped.aborted) return;
   const isTerminal = process.stdin.isTTY === true && process.stdout.isTTY === true;
-  // Read bytes, because readline would hide invalid UTF-8, and its newer versions end a line at U+2028.
+  // Read bytes, because readline would hide invalid UTF-8, and end a line at U+2028.
   if (!isTerminal) process.stdin.setEncoding('latin1');
   const decode = (line: string): string =>
     isTerminal ? restoreSeparators(line) : decodeText(Buffer.from(line, 'latin1'));

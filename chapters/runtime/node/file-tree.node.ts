@@ -1,13 +1,11 @@
-/**
- * Replaces `cpSync` and `rmSync`. On Windows, those do nothing or abort the process if a path has a non-ASCII character,
- * as a home directory often does: `cpSync` since Node.js 22, and `rmSync` from 23 to 24.13 (nodejs/node#54476, #61067).
- */
-import { copyFileSync, existsSync, lstatSync, mkdirSync, readdirSync, rmdirSync, statSync, unlinkSync } from 'node:fs';
+/** Copies and removes directory trees. */
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-const RETRY_DELAY_MS = 100;
-
-/** Copies a file or a directory, and creates the parents of `to`. Follows symbolic links. */
+/**
+ * Copies a file or a directory, and creates the parents of `to`. Follows symbolic links. On Windows, `cpSync` does nothing
+ * or aborts the process if a path has a non-ASCII character, as a home directory often does (nodejs/node#54476).
+ */
 export function copyTree(from: string, to: string, isIncluded: (from: string) => boolean = () => true): void {
   if (!isIncluded(from)) return;
   const isDirectory = statSync(from).isDirectory();
@@ -24,15 +22,5 @@ export function copyTree(from: string, to: string, isIncluded: (from: string) =>
  * @param retries for a directory in which another process may still be writing
  */
 export function removeTree(path: string, retries: number = 0): void {
-  try {
-    if (lstatSync(path).isDirectory()) {
-      for (const name of readdirSync(path)) removeTree(join(path, name));
-      rmdirSync(path);
-    } else unlinkSync(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return;
-    if (retries === 0) throw error;
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_DELAY_MS);
-    removeTree(path, retries - 1);
-  }
+  rmSync(path, { recursive: true, force: true, maxRetries: retries });
 }

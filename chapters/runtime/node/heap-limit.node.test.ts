@@ -26,19 +26,17 @@ function limitMebibytes(node: number, total: number, { flags = '', options = '',
 }
 
 test.each([
-  [20, 4144, {}, 4096],
-  [22, 524, {}, 512],
-  [24, 4288, {}, 4096],
-  [24, 560, {}, 512],
   [26, 4192, {}, 4096],
   [26, 536, {}, 512],
-  [20, 112, { flags: '--max-old-space-size=64' }, 64],
-  [20, 176, { options: '--max-old-space-size=64', flags: '--max_old_space_size=128' }, 128],
-  [20, 4144, { flags: '--max-old-space-size=0' }, 4096],
-  [20, 4288, { flags: '--max-semi-space-size=64' }, 4096],
-  [24, 601, { flags: '--max-old-space-size-percentage 2.5' }, 409],
-  [24, 816, { options: '--max-old-space-size-percentage=75', flags: '--max-old-space-size=64', container: 1024 }, 768],
-  [24, 392, { worker: 200 }, 200],
+  [99, 4288, {}, 4096],
+  [99, 560, {}, 512],
+  [26, 112, { flags: '--max-old-space-size=64' }, 64],
+  [26, 176, { options: '--max-old-space-size=64', flags: '--max_old_space_size=128' }, 128],
+  [26, 4192, { flags: '--max-old-space-size=0' }, 4096],
+  [26, 4288, { flags: '--max-semi-space-size=64' }, 4096],
+  [26, 601, { flags: '--max-old-space-size-percentage 2.5' }, 409],
+  [26, 816, { options: '--max-old-space-size-percentage=75', flags: '--max-old-space-size=64', container: 1024 }, 768],
+  [26, 392, { worker: 200 }, 200],
 ])('on Node.js %i, a heap of %i MiB with %j leaves %i MiB for the old generation', (node, total, settings, old) => {
   expect(limitMebibytes(node, total, settings)).toBe(old);
 });

@@ -306,7 +306,7 @@ function isSystemError(error: unknown): error is Error & { code: string } {
 function makeDirectoryTree(directory: string): void {
   if (fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return;
   const parent = dirname(directory);
-  // If the parent is a file, mkdir reports ENOTDIR. statSync does so only before Node 24.
+  // If the parent is a file, mkdir reports ENOTDIR.
   if (parent !== directory && !fs.existsSync(parent)) makeDirectoryTree(parent);
   try {
     fs.mkdirSync(directory);

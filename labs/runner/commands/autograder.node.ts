@@ -73,7 +73,7 @@ function isNeeded(name: string): boolean {
   return !name.endsWith('.test.ts');
 }
 
-const NODE_MAJOR = 22;
+const NODE_MAJOR = 26;
 
 const setupScript = (): string => `#!/usr/bin/env bash
 # Gradescope runs this once, when the image is built.

@@ -53,7 +53,7 @@ export async function buildServer(
       platform: 'node',
       external: ['tsx/esm/api'],
       resolve: { conditionNames: [...labs.map(({ condition }) => condition), 'import', 'node', 'default'] },
-      transform: { target: 'node20' },
+      transform: { target: 'node26' },
       plugins,
       logLevel: 'silent',
       output: { dir: join(dir, 'dist'), format: 'esm', chunkFileNames: '[name].js', sourcemap: true },

@@ -11,7 +11,7 @@ import { ensureDir, type Lab, LabError, readText, type Workspace } from '../proj
 import type { CheckProgram } from '../sandbox/check-program.node.js';
 import { shortRunFlags } from './short-run-flags.node.js';
 
-const TARGET = 'node20';
+const TARGET = 'node26';
 
 /**
  * @param workspace a copy of the project; the bundle is written into it
@@ -50,8 +50,8 @@ export async function bundleChecks(workspace: Workspace, lab: Lab, answers: read
   return {
     entryPoint: join(dir, 'child.js'),
     execArgv: shortRunFlags(dirname(dir)),
-    // Node.js 22 and later then compile the bundle only once. The checks need no certificates, which are slow to load.
-    env: { NODE_COMPILE_CACHE: join(dir, 'compile-cache'), NODE_EXTRA_CA_CERTS: '' },
+    // Node.js then compiles the bundle only once.
+    env: { NODE_COMPILE_CACHE: join(dir, 'compile-cache') },
     currentFiles: () => {
       compile(workspace.learnerFile(lab), files.learnerFile);
       return files;

@@ -4,8 +4,8 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { MEMORY_LIMIT_MB } from '../sandbox/protocol.js';
 
-/** V8's best compiler costs more time than it saves. Node.js 24 and later have a cheaper one to fall back on. */
-const COMPILER_FLAG = Number.parseInt(process.versions.node, 10) >= 24 ? '--no-turbofan' : '--no-turbo-inlining';
+/** V8's best compiler costs more time than it saves, and there is a cheaper one to fall back on. */
+const COMPILER_FLAG = '--no-turbofan';
 
 /** @param dir holds files that the flags refer to */
 export function shortRunFlags(dir: string): string[] {

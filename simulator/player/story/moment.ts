@@ -60,16 +60,9 @@ export const because = (
   applies: (moment: Moment, index: number) => boolean = () => true,
 ): Moment[] => moments.map((moment, index) => (applies(moment, index) ? { ...moment, why } : moment));
 
-/** The items with equal keys, in the order in which the keys first occur. Node.js 20 has no `Map.groupBy`. */
+/** The items with equal keys, in the order in which the keys first occur. */
 export function groupsOf<Item>(items: readonly Item[], keyOf: (item: Item) => string): [Item, ...Item[]][] {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
+  return [...Map.groupBy(items, keyOf).values()] as [Item, ...Item[]][];
 }
 
 /** Tells consecutive moments in one step, which has the `why` of the last. */

@@ -197,7 +197,7 @@ describe.skipIf(installed.bash === undefined)('with Bash', () => {
       '"$A"',
       '\nexport A=',
     );
-    const cases = (await fc.sample(fc.string({ unit, maxLength: 9 }), 3000)).flatMap((rest) => {
+    const cases = (await fc.sample(fc.string({ unit, maxLength: 9 }), { numRuns: 3000 })).flatMap((rest) => {
       const text = `A=1;A=${rest}\n`;
       const { variables, error } = readEnvFile(text, {});
       return error === '' ? [{ text, value: variables.A }] : [];

@@ -229,8 +229,7 @@ async function cachedModules(context: TestContext, name: string, major: string):
   writeFileSync(join(dir, 'package.json'), '{ "private": true, "allowScripts": { "bun": true } }');
   // The date fixes the versions of the package and of all its dependencies.
   const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', '--before=2026-10-01', `${name}@${major}`];
-  const env = { NODE_EXTRA_CA_CERTS: process.env.ZOOWALK_REGISTRY_CA_CERTS ?? '' };
-  const { exitCode, stderr } = await runProgram('npm', install, { cwd: dir, env, timeoutMs: 2 * HANG_TIMEOUT_MS });
+  const { exitCode, stderr } = await runProgram('npm', install, { cwd: dir, timeoutMs: 2 * HANG_TIMEOUT_MS });
   if (exitCode !== 0 && !peersAreRequired()) context.skip(`npm cannot install ${name} here: ${stderr}`);
   expect(exitCode, stderr).toBe(0);
   return modules;

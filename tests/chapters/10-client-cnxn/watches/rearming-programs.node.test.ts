@@ -4,8 +4,8 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import * as fc from 'fast-check';
-import { afterAll, beforeAll, expect, test } from 'vitest';
-import { setCallTracker, type WatcherCall } from '#10-client-cnxn/watches/rearming.js';
+import { expect, test } from 'vitest';
+import { setCallTracker } from '#10-client-cnxn/watches/rearming.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { retry } from '#13-curator/retry.js';
@@ -70,19 +70,7 @@ const steps: fc.Arbitrary<Step> = fc.record({
   changed: fc.constantFrom(null, '/a', '/b', '/c'),
 });
 
-// The platform's tracker uses a real timer, which a simulation does not allow.
-const storage = new AsyncLocalStorage<WatcherCall | undefined>();
-beforeAll(() =>
-  setCallTracker({
-    activate() {},
-    run: (call, callback) => storage.run(call, callback),
-    current: () => storage.getStore(),
-  }),
-);
-afterAll(() => {
-  setCallTracker(null);
-  storage.disable();
-});
+setCallTracker(new AsyncLocalStorage());
 
 test('watcher programs lose no wanted call, and the calls per drop do not grow', async () => {
   const programs = fc.record({
