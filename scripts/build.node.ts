@@ -17,6 +17,7 @@
  * Dependencies are bundled, so installing zoowalk installs nothing else. NOTICE must list each of them.
  */
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { dirname, join, posix, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { decode, encode } from '@jridgewell/sourcemap-codec';
@@ -78,7 +79,9 @@ async function bundleLibrary(): Promise<void> {
 async function bundle(input: InputOptions, output: OutputOptions): Promise<void> {
   // An ES module has no `require`. The executable may be loaded as one, and a user's bundler may convert the library.
   const withoutRequire = (code: string) => ({
-    code: code.replace(/\brequire\((?="node:)/g, 'globalThis.process.getBuiltinModule('),
+    code: code.replace(/(?<![.\w])require\("([\w:/]+)"\)/g, (call, name: string) =>
+      isBuiltin(name) ? `globalThis.process.getBuiltinModule("${name}")` : call,
+    ),
     map: null,
   });
   const { output: files } = await build({
