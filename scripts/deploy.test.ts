@@ -107,8 +107,8 @@ describe('the Kubernetes manifest', () => {
 
   test.each(manifests.map((manifest) => [manifest.kind, manifest] as const))(
     'has a %s that matches its schema',
-    (kind, manifest) => {
-      const models = load(`kubernetes-models/${manifest.apiVersion}`);
+    async (kind, manifest) => {
+      const models = await import(`kubernetes-models/${manifest.apiVersion}`);
       const check = (json: object): void => new models[kind](json).validate();
       expect(() => check(manifest)).not.toThrow();
       expect(() => check({ ...manifest, metadata: 'none' })).toThrow();

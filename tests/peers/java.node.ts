@@ -14,6 +14,8 @@ import { javaBinary } from '#tests/peers/peers.node.js';
 import { type RunOptions, type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 
 export const FAST_STARTUP_OPTIONS = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-XX:-UsePerfData'] as const;
+/** Netty uses `Unsafe` and Snappy a native library. The JVM would warn about both in the program's output. */
+const LIBRARY_ACCESS_OPTIONS = ['--sun-misc-unsafe-memory-access=allow', '--enable-native-access=ALL-UNNAMED'];
 const TRAINING_RUN = fileURLToPath(new URL('./TrainingRun.java', import.meta.url));
 const LOGBACK_CONFIG = fileURLToPath(new URL('./logback.xml', import.meta.url));
 const CACHE = projectPath('node_modules/.cache/zoowalk');
@@ -29,7 +31,7 @@ export function jvmOptions(extraJars: readonly string[] = []): string[] {
 /** Sets the class path and the format of the output, and turns logging off unless a later option sets the level. */
 export function classPathOptions(jars: readonly string[] = mainJars()): string[] {
   const logging = ['-Dorg.slf4j.simpleLogger.defaultLogLevel=off', `-Dlogback.configurationFile=${LOGBACK_CONFIG}`];
-  return [...UNIFORM_OUTPUT_OPTIONS, ...logging, '-cp', jars.join(delimiter)];
+  return [...UNIFORM_OUTPUT_OPTIONS, ...LIBRARY_ACCESS_OPTIONS, ...logging, '-cp', jars.join(delimiter)];
 }
 
 export function propertyOptions(properties: Readonly<Record<string, string>> = {}): string[] {

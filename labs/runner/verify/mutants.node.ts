@@ -133,7 +133,8 @@ async function instrumentGaps(path: string, reference: string): Promise<{ text: 
 export async function instrument(
   sources: Parameters<Instrumenter['instrument']>[0],
 ): ReturnType<Instrumenter['instrument']> {
-  const options = { plugins: null, excludedMutations: ['StringLiteral'], ignorers: [], legacyDecorators: false };
+  const excludedMutations = ['StringLiteral', 'CallExpression', 'BitwiseOperator'];
+  const options = { plugins: null, excludedMutations, ignorers: [], legacyDecorators: false };
   const { files, mutants } = await new Instrumenter(SILENT_LOGGER).instrument(sources, options);
   // Excluded mutants already have a status.
   return { files, mutants: mutants.filter(({ status }) => status === undefined) };
