@@ -35,7 +35,8 @@ const ENVIRONMENT = {
   NO_UPDATE_NOTIFIER: '1',
   DOCUSAURUS_NO_PERSISTENT_CACHE: 'true',
   // The build allocates many short-lived objects; a larger young generation means fewer garbage collections.
-  NODE_OPTIONS: `--max-semi-space-size=32 ${process.env.NODE_OPTIONS ?? ''}`,
+  // Docusaurus copies every global to render a page, and Node's own localStorage would print a warning.
+  NODE_OPTIONS: `--max-semi-space-size=32 --no-experimental-webstorage ${process.env.NODE_OPTIONS ?? ''}`,
 };
 
 /**

@@ -36,7 +36,8 @@ export function formatAhead(texts: readonly string[]): void {
     const biome = join(project, 'node_modules/@biomejs/biome/bin/biome');
     execFileSync(process.execPath, [biome, 'format', '--write', '.'], {
       cwd: directory,
-      stdio: ['ignore', 'ignore', 'inherit'],
+      // Biome prints its summary to stderr. If it fails, the error includes that output.
+      stdio: 'pipe',
     });
     for (const [index, text] of missing.entries())
       formatted.set(text, joinComments(readFileSync(fileOf(index), 'utf8')));
