@@ -54,9 +54,8 @@ export interface CallTracker {
 let running: WatcherCall | undefined;
 let tracker: CallTracker | null = null;
 
-/** Only the first call counts, because the watchers that are running keep their calls in its tracker. */
-export function setCallTracker(platformTracker: CallTracker): void {
-  tracker ??= platformTracker;
+export function setCallTracker(platformTracker: CallTracker | null): void {
+  tracker = platformTracker;
 }
 
 /** @param call omitted for a watcher without a lineage, which must not run as part of another watcher's call */

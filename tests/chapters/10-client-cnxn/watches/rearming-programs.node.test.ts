@@ -4,7 +4,7 @@
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import * as fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { setCallTracker } from '#10-client-cnxn/watches/rearming.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -70,7 +70,8 @@ const steps: fc.Arbitrary<Step> = fc.record({
   changed: fc.constantFrom(null, '/a', '/b', '/c'),
 });
 
-setCallTracker(new AsyncLocalStorage());
+beforeAll(() => setCallTracker(new AsyncLocalStorage()));
+afterAll(() => setCallTracker(null));
 
 test('watcher programs lose no wanted call, and the calls per drop do not grow', async () => {
   const programs = fc.record({
