@@ -7,7 +7,7 @@ const MEBIBYTE = 0x10_0000;
 /** V8's young generation takes three semi-spaces. By default they grow with the old generation until that has 2 GiB. */
 const SEMI_SPACES = 3;
 const MAX_PROPORTIONAL_BYTES = 2048 * MEBIBYTE;
-/** By version of Node.js. Others get 32, the lowest ratio that V8 has used, because a limit that is too low is safer. */
+/** By version of Node.js. Others get 32, the lowest known ratio, because a limit that is too low is safer. */
 const OLD_PER_SEMI_SPACE: Readonly<Record<string, number>> = { 26: 64 };
 
 /** The size of V8's old generation, which is what `--max-old-space-size` sets. */

@@ -208,11 +208,15 @@ describeSite('a field', (site) => {
 });
 
 describeSite('an older browser', (site) => {
-  test.each(['/', '/api/zoowalk/locks/'])('is told the versions that the build is for, on %s', async (path) => {
+  test.each([
+    ['/', 'AbortSignal.any'],
+    ['/api/zoowalk/locks/', 'AbortSignal.any'],
+    ['/', 'Promise.withResolvers'],
+  ])('is told the versions that the build is for, on %s without %s', async (path, feature) => {
     await site.visit(path, {}, async (page) => {
       const notice = page.getByRole('alert').filter({ hasText: 'too old' });
       expect(await notice.count()).toBe(0);
-      await using _script = await page.addInitScript(() => Reflect.deleteProperty(AbortSignal, 'any'));
+      await using _script = await page.addInitScript(`delete ${feature}`);
       await page.reload();
       await pageReady(page);
       const versionsIn = (text: unknown): string[] | undefined =>
