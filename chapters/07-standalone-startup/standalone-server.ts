@@ -20,8 +20,8 @@ import type { ChainOwner } from '#12-request-processors/request-chain.js';
 import type { SnapshotFileName } from '#20-data-files/file-names.js';
 import type { Database } from '#32-storage/database.js';
 import { readBackup } from '#32-storage/restore/read-backup.js';
+import { rejectIncompleteData } from '#32-storage/startup/data-missing.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
-import { incompleteFuzzySnapshotError } from '#32-storage/startup/recovery-error.js';
 
 /** The server ID, which is encoded in session IDs. */
 const SERVER_ID = 1n;
@@ -81,9 +81,11 @@ export class StandaloneServer {
       // Bind first, so that a second server accidentally started with the same configuration fails before it touches
       // the data.
       const address = await cnxns.open();
-      const database = await openDatabase(world, { ...config, maxElementBytes: maxElementBytes(config) });
+      const settings = { ...config, maxElementBytes: maxElementBytes(config) };
+      const database = await openDatabase(world, settings, (found) =>
+        rejectIncompleteData(world.disk, settings, found),
+      );
       this.database = database;
-      if (database.atStartup.isLogTailMissing) throw incompleteFuzzySnapshotError(database.settings);
       if (!database.atStartup.isNew) await database.takeSnapshot();
       this.startServing(database);
       auditServerEvent(world.log, config, 'serverStart', 'success');

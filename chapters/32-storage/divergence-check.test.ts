@@ -4,10 +4,17 @@ import { expect, test } from 'vitest';
 import { zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { encodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
+import { CURRENT_EPOCH, writeEpochFile } from '#20-data-files/epoch-file.js';
 import type { Database } from '#32-storage/database.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
 import { SimulatedEnsemble, type SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
-import { applyAll, DATABASE_SETTINGS, DataDirFixture, newTree } from '#tests/fixtures/data-dir-fixture.js';
+import {
+  applyAll,
+  DATABASE_SETTINGS,
+  DataDirFixture,
+  newTree,
+  SNAPSHOT_DIR,
+} from '#tests/fixtures/data-dir-fixture.js';
 import { createNode } from '#tests/fixtures/sample-log.js';
 import { proves } from '#tests/harness/proves.js';
 
@@ -68,6 +75,7 @@ test('a member whose fuzzy snapshot is ahead of its log compares only after the 
       database.applyCommitted({ zxid: one.header.zxid, bytes: encodeTransaction(one) }, one);
   };
   const first = await open();
+  writeEpochFile(fixture.disk, `${SNAPSHOT_DIR}/${CURRENT_EPOCH}`, 0n);
   commit(
     first,
     [1, 2].map((id) => withLeaderDigest(createNode(id, Buffer.alloc(0x4_0000), null))),

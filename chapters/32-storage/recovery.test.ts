@@ -411,7 +411,7 @@ describe('after a power loss', () => {
     const fromBytes = Number(/^cut-off\.log\.1\.from-(\d+)$/.exec(copy)?.[1]);
     expect(Buffer.concat([fixture.disk.readFile(path), fixture.disk.readFile(`${LOG_DIR}/${copy}`)])).toEqual(before);
     expect(fixture.disk.readFile(path)).toHaveLength(fromBytes);
-    expect(fixture.warnings[1]).toContain(`saved the discarded part of the log as ${LOG_DIR}/${copy}`);
+    expect(fixture.warnings[0]).toContain(`saved the discarded part of the log as ${LOG_DIR}/${copy}`);
     expect(numbers(fixture.recoverAfterCrash())).toEqual([1]);
   });
 
@@ -430,7 +430,7 @@ describe('after a power loss', () => {
 
   test('removing an empty last log allows the torn tail of the previous one to be truncated', () => {
     writeFile(`${LOG_DIR}/log.5`, Buffer.alloc(0));
-    fixture.corrupt(`${LOG_DIR}/log.1`, (bytes) => bytes.fill(7, bytes.lastIndexOf(0x42) - 3, bytes.lastIndexOf(0x42)));
+    fixture.corrupt(`${LOG_DIR}/log.1`, (bytes) => bytes.fill(0, bytes.lastIndexOf(0x42) - 3));
     expectContinuesFrom(3);
   });
 

@@ -101,6 +101,7 @@ export class DigestVerifier {
     }
     this.mismatches++;
     if (this.mismatches > 1) return;
+    this.tree.digest.firstMismatchZxid = zxid;
     this.warn(
       `${source}: ${MISMATCH_PHRASE} zxid 0x${hex(zxid)}: the tree has 0x${hex(actual)}, expected 0x${hex(expected)}. ` +
         "This server's data has diverged from that of the server that wrote the transaction. Compare it with the rest " +

@@ -54,6 +54,8 @@ export class TreeDigest {
   onMismatch: (path: string) => void = () => {};
   /** A tree that was loaded from a fuzzy snapshot may be ahead of the transactions up to this one, so their digests differ. */
   fuzzyUntilZxid: Zxid = NO_ZXID;
+  /** The first replayed transaction after which the tree had another digest than the log records. */
+  firstMismatchZxid: Zxid | null = null;
 
   private readonly sum = new AdHash();
   private readonly dirtyNodes: DataNode[] = [];

@@ -69,7 +69,6 @@ steps:
       calls: cnxns.open
       show: { tickTime: config.tickTimeMs }
       marks: [{ at: openDatabase }, { at: this.startServing }]
-      folds: [{ at: isLogTailMissing }]
     difference: Zoowalk runs the whole sequence from this method, and builds its server only once it has the data.
 
   - on: zoo1
@@ -146,7 +145,7 @@ steps:
       at: StandaloneServer.start
       calls: takeSnapshot
       show: { last zxid: database.tree.lastProcessedZxid }
-      folds: [{ at: // Bind first, lines: 2 }, { at: isLogTailMissing }]
+      folds: [{ at: // Bind first, lines: 2 }]
 
   - on: zoo1
     caption: The client's session has survived the crash, and the client gets a full timeout in which to return.

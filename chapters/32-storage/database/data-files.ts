@@ -10,6 +10,7 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { hex, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import type { Transaction } from '#06-network-protocol/transactions/txn.js';
 import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
+import { corruptLastEntryError } from '#20-data-files/io/corrupt-last-entry.js';
 import { PrefetchedFile, type ReadableFile } from '#20-data-files/io/prefetched-file.js';
 import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { TxnLogError, toUnreadableTxnError } from '#20-data-files/io/txn-log-error.js';
@@ -23,6 +24,7 @@ import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import type { StartupProgress } from '#32-storage/startup/startup-progress.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { lowerInt } from '#runtime/long-halves.js';
+import { withFile } from '#runtime/with-file.js';
 
 export interface RecoverySettings {
   readonly snapshotDirectory: string;
@@ -40,6 +42,15 @@ export interface RecoverySettings {
   readonly onSnapshotLoaded?: (snapshot: SnapshotFileName) => void;
   /** Called when complete transactions are discarded along with a torn write. */
   readonly onTxnsDiscarded?: () => void;
+  /** Collects the changes to the files. Default: they are made at once. */
+  readonly pending?: PendingCleanUp;
+}
+
+/** What recovery would change, once the server has accepted its result. */
+export interface PendingCleanUp {
+  /** The names of the logs that count as removed. */
+  readonly emptyLogs: Set<string>;
+  readonly steps: (() => void)[];
 }
 
 export const maxStoredBytes = ({ maxElementBytes }: Pick<RecoverySettings, 'maxElementBytes'>): number =>
@@ -73,7 +84,8 @@ export class DataFiles {
 
   /** Oldest first. */
   get logs(): LogFileName[] {
-    return sortLogNames(this.disk.list(this.settings.logDirectory));
+    const { logDirectory, pending } = this.settings;
+    return sortLogNames(this.disk.list(logDirectory)).filter(({ name }) => !pending?.emptyLogs.has(name));
   }
 
   /** @throws {RecoveryError} if the snapshot is corrupt, or is unreadable and may be skipped */
@@ -118,7 +130,7 @@ export class DataFiles {
     onTransaction: (transaction: Transaction, path: string) => void,
   ): void {
     const path = `${this.settings.logDirectory}/${name}`;
-    let file = this.disk.open(path, 'read');
+    const file = this.disk.open(path, 'read');
     try {
       const reader = readTxnLog(this.settings.progress?.track(file) ?? file, this.readerOptions(isLastLog));
       for (const { transaction, startBytes } of reader) {
@@ -130,12 +142,11 @@ export class DataFiles {
       }
       if (isLastLog && reader.end.needsTruncation) {
         const { endBytes, reason } = reader.end;
-        this.log.warn(`${path}: truncating a torn write after the last complete transaction, at offset ${endBytes}`);
-        if (reason === 'torn-batch') this.backUpTail(file, endBytes);
-        file.close();
-        file = this.disk.open(path, 'write');
-        file.truncate(endBytes);
-        file.syncNow();
+        const corruption =
+          reason === 'torn-entry' && corruptLastEntryError(file, endBytes, maxStoredBytes(this.settings));
+        if (corruption) throw corruption;
+        if (reason === 'torn-batch') this.backUpTail(path, endBytes);
+        this.cleanUp(() => this.truncate(path, endBytes));
       }
     } finally {
       file.close();
@@ -151,13 +162,34 @@ export class DataFiles {
     for (let last = names.pop(); last !== undefined; last = names.pop()) {
       const path = `${this.settings.logDirectory}/${last.name}`;
       if (this.isWritten(path)) return;
-      this.log.warn(
-        `${path}: removing this empty log. That is normal if the server crashed or lost power while creating it. ` +
-          'Otherwise the file has lost its transactions.',
-      );
-      this.disk.remove(path);
-      this.disk.syncDirectory(this.settings.logDirectory);
+      this.settings.pending?.emptyLogs.add(last.name);
+      this.cleanUp(() => this.remove(path));
     }
+  }
+
+  private cleanUp(step: () => void): void {
+    if (this.settings.pending) this.settings.pending.steps.push(step);
+    else step();
+  }
+
+  private truncate(path: string, endBytes: number): void {
+    this.log.warn(`${path}: truncating a torn write after the last complete transaction, at offset ${endBytes}`);
+    const file = this.disk.open(path, 'write');
+    try {
+      file.truncate(endBytes);
+      file.syncNow();
+    } finally {
+      file.close();
+    }
+  }
+
+  private remove(path: string): void {
+    this.log.warn(
+      `${path}: removing this empty log. That is normal if the server crashed or lost power while creating it. ` +
+        'Otherwise the file has lost its transactions.',
+    );
+    this.disk.remove(path);
+    this.disk.syncDirectory(this.settings.logDirectory);
   }
 
   private isWritten(path: string): boolean {
@@ -167,7 +199,7 @@ export class DataFiles {
       return reader.next() !== null || reader.end.reason !== 'no-header';
     } catch (error) {
       if (!(error instanceof TxnLogError && isFirstSectorUnwritten(file))) throw error;
-      this.backUpTail(file, 0);
+      this.backUpTail(path, 0);
       return false;
     } finally {
       file.close();
@@ -175,23 +207,26 @@ export class DataFiles {
   }
 
   /** Saves a copy of the tail that is about to be truncated, because it contains complete transactions. */
-  private backUpTail(file: DiskFile, fromBytes: number): void {
-    const { disk, log } = this;
+  private backUpTail(path: string, fromBytes: number): void {
     this.settings.onTxnsDiscarded?.();
-    const directory = file.path.slice(0, file.path.lastIndexOf('/'));
-    // Apache's server treats any file named `log.*` as a transaction log.
-    const path = `${directory}/cut-off.${file.path.slice(directory.length + 1)}.from-${fromBytes}`;
-    if (!saveTail(disk, log, path, { source: file, startBytes: fromBytes, endBytes: file.sizeBytes() })) return;
-    log.warn(
-      `saved the discarded part of the log as ${path}, because it contains complete transactions. After a power loss this is ` +
-        'expected: they were never acknowledged, and you can delete the file. Otherwise the disk has lost data: copy the file ' +
-        'elsewhere before a purge deletes it, and restore from a backup.',
-    );
+    this.cleanUp(() => withFile(this.disk, path, (file) => saveCutOffTail(this.disk, this.log, file, fromBytes)));
   }
 
   private readerOptions(isLastLog: boolean): TxnLogOptions {
     return { maxEntryBytes: maxStoredBytes(this.settings), isLastLog, onTornTail: 'cut' };
   }
+}
+
+function saveCutOffTail(disk: Disk, log: Log, file: DiskFile, fromBytes: number): void {
+  const directory = file.path.slice(0, file.path.lastIndexOf('/'));
+  // Apache's server treats any file named `log.*` as a transaction log.
+  const path = `${directory}/cut-off.${file.path.slice(directory.length + 1)}.from-${fromBytes}`;
+  if (!saveTail(disk, log, path, { source: file, startBytes: fromBytes, endBytes: file.sizeBytes() })) return;
+  log.warn(
+    `saved the discarded part of the log as ${path}, because it contains complete transactions. After a power loss this is ` +
+      'expected: they were never acknowledged, and you can delete the file. Otherwise the disk has lost data: copy the file ' +
+      'elsewhere before a purge deletes it, and restore from a backup.',
+  );
 }
 
 /** Recovery can check that the logs make up for a skipped snapshot, unless its zxid is the start of an epoch. */

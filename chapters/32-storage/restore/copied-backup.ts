@@ -5,14 +5,16 @@
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { CONFIG_PATH } from '#01-data-model/znode/reserved-paths.js';
 import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
-import type { DataFiles } from '#32-storage/database/data-files.js';
+import type { SnapshotFileName } from '#20-data-files/file-names.js';
 
 /** The zxid that `assignFirstZxid` gives to any backup. */
 export const COPIED_BACKUP_ZXID: Zxid = zxid(1n);
 
-/** Whether the newest snapshot came without its log, so that its end says nothing about the logs in this directory. */
-export function isCopiedBackup({ logs, snapshots: [newest, next] }: Pick<DataFiles, 'logs' | 'snapshots'>): boolean {
-  if (logs.length === 0) return true;
+/**
+ * Whether the newest snapshot came without its log, so that its end says nothing about the logs in this directory.
+ * @param snapshots newest first
+ */
+export function isCopiedBackup([newest, next]: readonly SnapshotFileName[]): boolean {
   // The snapshot of the first start replaces the copy, unless another compression gives it a different name.
   return newest !== undefined && (newest.zxid <= COPIED_BACKUP_ZXID || newest.zxid === next?.zxid);
 }

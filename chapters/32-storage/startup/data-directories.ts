@@ -6,12 +6,10 @@
 
 import { type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
-import { distinctDirectories } from '#32-storage/discarded/discarded-history.js';
+import type { ResolvedSettings } from '#32-storage/database/database-settings.js';
 import { type DataDirectories, finishReplacement } from '#32-storage/history/truncate-log.js';
-import { removeUnfinishedSnapshots } from '#32-storage/snapshot-task.js';
-import { RecoveryError } from '#32-storage/startup/recovery-error.js';
+import { noLogDirectoryError, RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { parentDirectory } from '#runtime/disk-path.js';
-import { SILENT_LOG } from '#runtime/silent-log.js';
 
 /**
  * Creates a directory and makes its entry in the parent durable, which must happen before it holds any data.
@@ -34,27 +32,29 @@ export function ensureDirectory(disk: Disk, directory: string, mayCreate: boolea
 }
 
 /**
- * Prepares the directories for recovery by cleaning up or completing operations that a crash interrupted.
+ * Prepares the directories for recovery: creates them, and completes a replacement that a crash interrupted.
  * @throws {DiskError | RecoveryError}
  */
-export function prepareDirectories(disk: Disk, directories: DataDirectories, log: Log = SILENT_LOG): void {
-  rejectMisplacedFiles(disk, directories);
-  removeUnfinishedSnapshots(disk, directories.snapshotDirectory, log);
-  finishReplacement(disk, log, directories);
+export function prepareDirectories(disk: Disk, settings: ResolvedSettings, log: Log): void {
+  rejectMisplacedFiles(disk, settings);
+  for (const directory of [settings.snapshotDirectory, settings.logDirectory])
+    ensureDirectory(disk, directory, settings.autocreateDataDir);
+  finishReplacement(disk, log, settings);
 }
-
-/** The names of the files in both directories. */
-export const listDataFiles = (disk: Disk, directories: DataDirectories): string[] =>
-  distinctDirectories(directories).flatMap((directory) => disk.list(directory));
 
 /**
  * Rejects logs in the snapshot directory and vice versa. This happens when `dataLogDir` is changed for existing data,
- * and starting without the old logs would lose their transactions.
+ * and starting without the old logs would lose their transactions. Zoowalk only: so would starting without the log
+ * directory, which a server creates before its first snapshot.
  */
-export function rejectMisplacedFiles(disk: Disk, { snapshotDirectory, logDirectory }: DataDirectories): void {
+export function rejectMisplacedFiles(disk: Disk, directories: DataDirectories): void {
+  const { snapshotDirectory, logDirectory } = directories;
   if (snapshotDirectory === logDirectory) return;
-  const [log] = sortLogNames(disk.list(snapshotDirectory));
-  const [snapshot] = sortSnapshotNames(disk.list(logDirectory));
+  const list = (directory: string): string[] => (disk.exists(directory) ? disk.list(directory) : []);
+  const [log] = sortLogNames(list(snapshotDirectory));
+  const [snapshot] = sortSnapshotNames(list(logDirectory));
+  if (!log && !disk.exists(logDirectory) && sortSnapshotNames(list(snapshotDirectory)).length > 0)
+    throw noLogDirectoryError(directories);
   if (!log && !snapshot) return;
   const [fileKind, name, from, to] = log
     ? ['a transaction log', log.name, snapshotDirectory, logDirectory]

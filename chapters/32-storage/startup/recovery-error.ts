@@ -40,7 +40,18 @@ export const missingLogTailError = (
       RECOVERY_ADVICE,
   );
 
-/** For a standalone server, which has no leader to supply the missing transactions. */
+/** @param reasons what shows that transactions are missing */
+export const lossError = ({ logDirectory }: DataDirectories, reasons: readonly string[]): RecoveryError =>
+  new RecoveryError(`${logDirectory}: ${reasons.join('; ')}. ${RECOVERY_ADVICE}`);
+
+export const noLogDirectoryError = ({ snapshotDirectory, logDirectory }: DataDirectories): RecoveryError =>
+  new RecoveryError(
+    `${logDirectory} does not exist, but ${snapshotDirectory} has snapshots, so the transactions after them are missing. ` +
+      'Mount the disk of dataLogDir, or correct that setting. To start from the newest snapshot alone, move the others ' +
+      'away and create the directory. If this server belongs to an otherwise healthy ensemble, move all of them aside ' +
+      'with their version-2 directory instead.',
+  );
+
 export const incompleteFuzzySnapshotError = ({ snapshotDirectory, logDirectory }: DataDirectories): RecoveryError =>
   new RecoveryError(
     `${logDirectory}: the end of the transaction log is missing: the newest snapshot in ${snapshotDirectory} is fuzzy and needs later transactions to be consistent. ` +

@@ -6,6 +6,6 @@ export interface StartupFindings {
   readonly isComplete: boolean;
   /** The data is incomplete, and not because an operator has copied in a snapshot without its log. */
   readonly isLogTailMissing: boolean;
-  /** Recovery has discarded complete transactions, or other files show that it lacks some. A warning says which. */
-  readonly hasSignsOfLoss: boolean;
+  /** A torn write had complete transactions behind it. A power loss can leave that, and so can a failing disk. */
+  readonly hasDiscardedTxns: boolean;
 }

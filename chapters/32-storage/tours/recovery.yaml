@@ -18,7 +18,7 @@ steps:
       file: 32-storage/startup/open-database.ts
       at: loadDatabase
       calls: recoverData
-      folds: [{ at: progress.finish, lines: 14 }]
+      folds: [{ at: progress.finish, lines: 12 }]
 
   - on: zoo1
     caption: Recovery loads a snapshot first, so that it has to replay only the end of the log.

@@ -2,7 +2,7 @@
 
 import { readFileSync, statSync } from 'node:fs';
 import { Command } from 'commander';
-import type { Log } from '#00-introduction/world.js';
+import type { Disk, Log } from '#00-introduction/world.js';
 import { decodeConfigFile, readConfigEntries, readSettings } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import {
@@ -17,9 +17,9 @@ import { formatHex } from '#20-data-files/dump/format-record.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import type { Database } from '#32-storage/database.js';
 import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import { rejectIncompleteData } from '#32-storage/startup/data-missing.js';
 import { disabledTtlError } from '#32-storage/startup/disabled-ttl.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';
-import { incompleteFuzzySnapshotError } from '#32-storage/startup/recovery-error.js';
 import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#commands/files/command-context.node.js';
 import { FrozenDisk } from '#commands/files/frozen-disk.node.js';
 import { loadJvmProperties } from '#commands/jvm-environment.node.js';
@@ -61,7 +61,7 @@ async function check(data: string, directories: DataDirectories, json: boolean, 
     throw new FilesError(`${snapshotDirectory} contains neither a snapshot nor a transaction log`);
   warnIfNoLog(frozen, directories, terminal);
   terminal.out(formatResult(database, json));
-  rejectUnusableData(database);
+  rejectUnusableData(frozen, database);
   if (!(isConfigFile && isStandalone(data)))
     loadEpochs({ ...world, log: SILENT_LOG }, snapshotDirectory, database.lastAppendedZxid);
 }
@@ -74,14 +74,10 @@ function formatResult({ tree, stats, atStartup, divergence }: Database, json: bo
     : `Startup would recover ${nodes} nodes at zxid ${lastZxid}; ${transactions} transactions replayed from the log.`;
 }
 
-/** @throws {FilesError | RecoveryError} if a server would not serve this data, or only with a warning that some is lost */
-function rejectUnusableData(database: Database): void {
-  const { isLogTailMissing, isComplete, hasSignsOfLoss } = database.atStartup;
-  if (isLogTailMissing) {
-    throw new FilesError(
-      `Only an ensemble member can start from these files, and it must sync the rest from its leader. ${incompleteFuzzySnapshotError(database.settings).message}`,
-    );
-  }
+/** @throws {FilesError | RecoveryError} if a server would not serve this data by itself, or some of it may be lost */
+function rejectUnusableData(disk: Disk, database: Database): void {
+  const { isComplete, hasDiscardedTxns } = database.atStartup;
+  rejectIncompleteData(disk, database.settings, database.atStartup);
   const ttlError = disabledTtlError(database);
   if (ttlError) throw ttlError;
   if (!isComplete) {
@@ -91,7 +87,7 @@ function rejectUnusableData(database: Database): void {
   }
   if (database.divergence.mismatches > 0)
     throw new FilesError('Digest mismatch: the recovered tree differs from the original. See the warnings above.');
-  if (hasSignsOfLoss)
+  if (hasDiscardedTxns)
     throw new FilesError('A server would start, but without some transactions. See the warnings above.');
 }
 

@@ -10,6 +10,7 @@ import type { CountedFault, DiskFaults } from '#simulator/world/disk/simulated-d
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
 
 const MAX_FREE_BYTES = 4000;
+const CHECKSUM_BYTES = 8;
 const FAST_DISK: Partial<DiskFaults> = { syncMs: [1, 5], writeMs: [0, 1] };
 const SLOW_DISK: Partial<DiskFaults> = { syncMs: [5, 300], writeMs: [5, 100] };
 
@@ -56,7 +57,7 @@ export class DiskFaultInjector {
     for (const [device, healthy] of this.healthy) Object.assign(device, Object.assign(healthy, FAST_DISK));
   }
 
-  /** Damages one of the newest snapshots and logs. No server can tell a log's rotten last entry from a torn write. */
+  /** Damages one of the newest snapshots and logs. In a log's last entry, a rotten length or marker would look like a torn write. */
   rot(): void {
     const { disk } = this.member.machine;
     const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
@@ -66,7 +67,11 @@ export class DiskFaultInjector {
     const [path, file] = this.random.pick(files.slice(-2));
     const bytes = disk.durableBytes(path);
     const endBytes = bytes && isLog ? lastEntryOffset(path, bytes) : (bytes?.length ?? 0);
-    if (endBytes > 0) file.rottenPosition = this.random.integer(endBytes);
+    if (endBytes === 0) return;
+    const hitsLastEntry = isLog && this.random.withProbability(1 / 3);
+    file.rottenPosition = hitsLastEntry
+      ? endBytes + this.random.integer(CHECKSUM_BYTES)
+      : this.random.integer(endBytes);
   }
 
   /**

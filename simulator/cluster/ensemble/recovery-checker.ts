@@ -5,8 +5,7 @@
  * - `recovery-gives-a-real-tree`: the server has had exactly these nodes, stats, ACLs, sessions and this digest.
  * - `recovery-keeps-acknowledged-writes`.
  * - `only-a-damaged-disk-prevents-recovery`: one with a rotten byte, or a torn write that looks like one, because a
- *   later entry of its batch has survived.
- * - `only-a-damaged-disk-shows-signs-of-loss`: a crash alone does not make the server warn of missing transactions.
+ *   later entry of its batch has survived. A crash alone leaves no sign of missing transactions.
  */
 import { DataTree } from '#01-data-model/data-tree.js';
 import { hex, NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
@@ -14,12 +13,10 @@ import { decodeTransaction } from '#06-network-protocol/transactions/txn.js';
 import { maxElementBytes } from '#07-standalone-startup/config/server-config.js';
 import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { type ResolvedSettings, resolveSettings } from '#32-storage/database/database-settings.js';
-import { recoverData } from '#32-storage/database/recover-data.js';
 import type { Database } from '#32-storage/database.js';
 import type { RecoveryResult } from '#32-storage/recovery.js';
-import { ensureDirectory, listDataFiles, prepareDirectories } from '#32-storage/startup/data-directories.js';
-import { RecoveryError } from '#32-storage/startup/recovery-error.js';
-import { findSignsOfLoss } from '#32-storage/startup/signs-of-loss.js';
+import { loadDatabase } from '#32-storage/startup/open-database.js';
+import { incompleteFuzzySnapshotError, RecoveryError } from '#32-storage/startup/recovery-error.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';
 import { SILENT_LOG } from '#runtime/silent-log.js';
 import type { ReportViolation } from '#simulator/checkers/zab-checker.js';
@@ -91,13 +88,8 @@ export class RecoveryChecker {
       if (isKilledFirst) this.interruptRecovery();
       scratch.crash();
       scratch.restart();
-      const { recovered, signsOfLoss } = this.recover();
+      const recovered = this.recover();
       this.check(recovered, when);
-      if (signsOfLoss.length > 0 && !wasRotten && scratch.disk.rottenFiles.length === 0)
-        this.fail(
-          'only-a-damaged-disk-shows-signs-of-loss',
-          `after ${when}, server ${member.id} warns that ${signsOfLoss[0]}`,
-        );
       if (recovered.digestMismatches > 0)
         this.fail('recovery-gives-a-real-tree', `after ${when}, server ${member.id} replays to a wrong digest`);
     } catch (error) {
@@ -124,14 +116,11 @@ export class RecoveryChecker {
   }
 
   /** The blocking part of `openDatabase`. */
-  private recover(): { readonly recovered: RecoveryResult; readonly signsOfLoss: readonly string[] } {
-    const { settings } = this;
-    const { disk } = this.scratch.world;
-    for (const directory of [settings.snapshotDirectory, settings.logDirectory]) ensureDirectory(disk, directory, true);
-    prepareDirectories(disk, settings);
-    const names = listDataFiles(disk, settings);
-    const recovered = recoverData(disk, SILENT_LOG, settings);
-    return { recovered, signsOfLoss: findSignsOfLoss(names, listDataFiles(disk, settings), recovered) };
+  private recover(): RecoveryResult {
+    const { recovered, findings, cleanUp } = loadDatabase({ ...this.scratch.world, log: SILENT_LOG }, this.settings);
+    if (findings.isLogTailMissing) throw incompleteFuzzySnapshotError(this.settings);
+    cleanUp();
+    return recovered;
   }
 
   /** @returns the history that the data belongs to */

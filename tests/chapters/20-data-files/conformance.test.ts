@@ -25,9 +25,9 @@ describeServers('at startup', (server) => {
     const files = join(dataDir, 'version-2');
     mkdirSync(files);
     for (const name of ['snapshot.0', 'log.1']) copyFileSync(golden(name), join(files, name));
-    writeFileSync(join(files, 'log.100'), '');
+    writeFileSync(join(files, 'log.1c'), '');
     await using running = await server.start({ dataDir, config: { extendedTypesEnabled: 'true' } });
-    expect(readdirSync(files)).not.toContain('log.100');
+    expect(readdirSync(files)).not.toContain('log.1c');
     using session = await openSession(running.port);
     expect(await exists(session, '/plain')).not.toBeNull();
     proves('TL-09');

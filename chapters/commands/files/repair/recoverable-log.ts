@@ -5,6 +5,7 @@
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { zxid } from '#06-network-protocol/ids.js';
 import type { ByteSource } from '#20-data-files/io/byte-source.js';
+import { corruptLastEntryError } from '#20-data-files/io/corrupt-last-entry.js';
 import { expectedNextZxid } from '#20-data-files/next-zxid.js';
 import type { EpochChange } from '#commands/files/repair/epoch-changes.js';
 import { scanLog } from '#commands/files/repair/log-scanner.js';
@@ -43,6 +44,8 @@ export class RecoverableLog {
   completeZxid: Zxid;
   /** The highest zxid found. */
   lastZxid: Zxid;
+  /** Whether no power loss can explain `tornTail`. */
+  hasCorruptTail = false;
   readonly includesAfterGap: boolean;
   private readonly knownGap: EpochChange | null;
   /** Describes the corruption, if any, found since the last valid transaction. */
@@ -65,7 +68,7 @@ export class RecoverableLog {
     return this.includesAfterGap ? this.lastZxid : this.completeZxid;
   }
 
-  /** Describes corruption at the end of the last log, or is null. A write torn by a power loss looks the same. */
+  /** Describes corruption at the end of the last log, or is null. A power loss may have torn a write there. */
   get tornTail(): string | null {
     return this.corruption;
   }
@@ -79,6 +82,7 @@ export class RecoverableLog {
       if (region.kind === 'corruption') {
         const { startBytes, endBytes } = region;
         isMidFile = endBytes !== null;
+        this.hasCorruptTail = !isMidFile && startBytes > 0 && corruptLastEntryError(source, startBytes) !== null;
         this.corruption = `${path} is corrupt from offset ${startBytes} to ${isMidFile ? endBytes : 'the end'}`;
         continue;
       }
@@ -87,6 +91,7 @@ export class RecoverableLog {
         this.addTxn(region, path);
       }
       this.corruption = null;
+      this.hasCorruptTail = false;
       isMidFile = false;
     }
     if (isEmpty) this.corruption ??= `${path} is empty`;

@@ -9,7 +9,7 @@ import { Buffer } from 'node:buffer';
 import type { Disk } from '#00-introduction/world.js';
 import { DiskError } from '#00-introduction/world.js';
 import { DataTree } from '#01-data-model/data-tree.js';
-import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
+import { NO_ZXID, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { decodeTransaction, type Transaction } from '#06-network-protocol/transactions/txn.js';
 import { ACCEPTED_EPOCH, CURRENT_EPOCH, TMP_EXTENSION } from '#20-data-files/epoch-file.js';
 import {
@@ -25,8 +25,8 @@ import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { readSnapshot, SnapshotError } from '#20-data-files/snapshot-reader.js';
 import { MAX_STORED_BYTES } from '#20-data-files/txn-log-format.js';
 import { type DataDirectories, REPLACEMENT_PREFIX } from '#32-storage/history/truncate-log.js';
-import { listDataFiles } from '#32-storage/startup/data-directories.js';
-import { signsInNames } from '#32-storage/startup/signs-of-loss.js';
+import { DATA_MISSING_FILE, isDataMissing } from '#32-storage/startup/data-missing.js';
+import { signsInFiles } from '#32-storage/startup/signs-of-loss.js';
 import { findReadableNodes } from '#commands/files/repair/corrupt-snapshot.js';
 import { type EpochChange, verifyEpochChanges } from '#commands/files/repair/epoch-changes.js';
 import { type EpochPlan, planEpochFiles } from '#commands/files/repair/epoch-files.js';
@@ -66,6 +66,8 @@ export interface RecoveryPlan extends EpochPlan {
    * the fuzzy base snapshot reflects transactions that are missing.
    */
   readonly isComplete: boolean;
+  /** Whether the directory is that of a member that has not synchronized. */
+  readonly isDataMissing: boolean;
   readonly skipped: readonly SkippedFile[];
 }
 
@@ -118,15 +120,24 @@ export function planRecovery(disk: Disk, directories: DataDirectories, { pastDam
   const [corrupt] = corruptSnapshots;
   if (corrupt)
     log.expectThrough(corrupt.zxid, `${snapshotDirectory}/${corrupt.name} covered this range, but is corrupt`);
+  if (log.hasCorruptTail) log.expectThrough(zxid(log.lastZxid + 1n), `${log.tornTail}`, null);
   const isEmpty = (name: string): boolean =>
     !withFile(disk, `${logDirectory}/${name}`, (file) => hasHeader(zeroFillReadErrors(file)));
-  const signs = isReplacement(base) ? [] : signsInNames(listDataFiles(disk, directories), log.lastZxid, isEmpty);
+  const signs = isReplacement(base) ? [] : signsInFiles(disk, directories, log.lastZxid, isEmpty);
   for (const [id, reason] of signs) log.expectThrough(id, printable(reason), null);
   const isComplete = latestZxid <= log.lastIncludedZxid && !(pastDamage && log.afterGap);
   const epochPlan = planEpochFiles(disk, snapshotDirectory, log.lastIncludedZxid);
   for (const { path, from } of epochPlan.correctedEpochs)
     if (from === null) skipped.push({ path, reason: 'unreadable' });
-  return { base, log, unverified, isComplete, ...epochPlan, skipped };
+  return {
+    base,
+    log,
+    unverified,
+    isComplete,
+    isDataMissing: isDataMissing(disk, snapshotDirectory),
+    ...epochPlan,
+    skipped,
+  };
 }
 
 /** Yields a replacement snapshot first, and then the others from newest to oldest. */
@@ -255,7 +266,12 @@ function findReadableSnapshot(
   return null;
 }
 
-const KNOWN_FILE_NAMES = new Set([CURRENT_EPOCH, ACCEPTED_EPOCH, `${CURRENT_EPOCH}${TMP_EXTENSION}`]);
+const KNOWN_FILE_NAMES = new Set([
+  CURRENT_EPOCH,
+  ACCEPTED_EPOCH,
+  `${CURRENT_EPOCH}${TMP_EXTENSION}`,
+  DATA_MISSING_FILE,
+]);
 
 /** Finds files that a server ignores. They are reported because an operator may have stored data in them. */
 function findUnknownFiles(disk: Disk, directories: ReadonlySet<string>): SkippedFile[] {

@@ -2,13 +2,14 @@
 
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
+import { DATA_MISSING_FILE } from '#32-storage/startup/data-missing.js';
 import type { MissingRange } from '#commands/files/repair/recoverable-log.js';
 import type { BaseState, RecoveryPlan } from '#commands/files/repair/recovery-plan.js';
 import { printable } from '#runtime/printable.js';
 
 /** Whether the recovered data is known to be complete up to the first gap. */
-export const isVerified = ({ base, unverified }: RecoveryPlan): boolean =>
-  base.kind !== 'corrupt' && unverified.length === 0;
+export const isVerified = ({ base, unverified, isDataMissing }: RecoveryPlan): boolean =>
+  base.kind !== 'corrupt' && unverified.length === 0 && !isDataMissing;
 
 /** @param isDryRun true if nothing was written */
 export function* reportLines(plan: RecoveryPlan, isDryRun: boolean): Generator<string, void> {
@@ -22,12 +23,14 @@ export function* reportLines(plan: RecoveryPlan, isDryRun: boolean): Generator<s
   for (const { last, next } of plan.unverified) {
     yield `unverified: transactions may be missing between ${formatHex(last)} and ${formatHex(next)}; no digest is available to check`;
   }
+  if (plan.isDataMissing)
+    yield `unverified: ${DATA_MISSING_FILE} shows that this member has not received its data from a leader; the copy keeps that file`;
   if (log.afterGap && !log.includesAfterGap) {
     const { transactions, firstZxid, lastZxid } = log.afterGap;
     const intact = `${pluralize(transactions, 'valid transaction')} after the gap, ${formatRange(firstZxid, lastZxid)}`;
     yield `skipped: ${intact}; use --past-damage to include ${transactions === 1 ? 'it' : 'them'}`;
   }
-  if (log.tornTail) {
+  if (log.tornTail && !log.hasCorruptTail) {
     yield `${log.tornTail}. This is either an unacknowledged write torn by a power loss, or data lost by the disk.`;
   }
   if (!plan.isComplete) {
@@ -86,6 +89,7 @@ export function toJsonReport(plan: RecoveryPlan): object {
       isTaken: includesAfterGap,
     },
     tornEnd: tornTail,
+    ...(plan.isDataMissing && { isDataMissing: true }),
     leftOut: skipped.map(({ path, reason }) => ({ file: path, because: reason })),
     ...(plan.correctedEpochs.length > 0 && {
       correctedEpochs: plan.correctedEpochs.map(({ path, to }) => ({ file: path, epoch: String(to) })),

@@ -15,6 +15,7 @@ import { DataFiles } from '#32-storage/database/data-files.js';
 import type { DataDirectories } from '#32-storage/history/truncate-log.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';
 import { ensureDirectory } from '#32-storage/startup/data-directories.js';
+import { markDataMissing } from '#32-storage/startup/data-missing.js';
 import { lockNodesWithLostAcl } from '#32-storage/startup/lost-acls.js';
 import { applyTransaction } from '#32-storage/tree-and-sessions.js';
 import { writeReadableNodes } from '#commands/files/repair/corrupt-snapshot.js';
@@ -32,11 +33,12 @@ const UNFINISHED_PREFIX = 'unfinished.';
  */
 export async function writeRecoveredData(
   disk: Disk,
-  { base, log, isComplete, epochs }: RecoveryPlan,
+  { base, log, isComplete, isDataMissing, epochs }: RecoveryPlan,
   into: DataDirectories,
 ): Promise<void> {
   const { snapshotDirectory, logDirectory } = into;
   for (const directory of [snapshotDirectory, logDirectory]) ensureDirectory(disk, directory, true);
+  if (isDataMissing) markDataMissing(disk, snapshotDirectory);
   for (const segments of groupByFile(log.segments)) writeLog(disk, segments, logDirectory);
   disk.syncDirectory(logDirectory);
   for (const [name, epoch] of epochs) writeEpochFile(disk, `${snapshotDirectory}/${name}`, epoch);
@@ -67,6 +69,9 @@ async function writeFinalSnapshot(disk: Disk, into: DataDirectories): Promise<vo
     });
   }
   lockNodesWithLostAcl(data.tree, SILENT_LOG);
+  // A server refuses a znode whose change is later than its last transaction.
+  const { lastProcessedZxid } = data.tree;
+  for (const [, node] of data.tree.entries()) if (node.mzxid > lastProcessedZxid) node.mzxid = lastProcessedZxid;
   await takeSnapshot(disk, into.snapshotDirectory, data.tree, data.sessionTimeoutsMs, { lastZxid: false });
 }
 

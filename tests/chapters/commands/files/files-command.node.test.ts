@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { escapeProperty } from '#07-standalone-startup/config/properties-writer.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
-import { txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { readTxnLog, type TxnLogEntry } from '#20-data-files/txn-log-reader.js';
 import { runFilesCommand } from '#tests/fixtures/run-files-command.node.js';
 import { createNode, sampleLog } from '#tests/fixtures/sample-log.js';
@@ -235,9 +234,6 @@ describe('zoowalk files check', () => {
 
   test('fails if the logs end before the fuzzy snapshot was finished', async () => {
     copyFileSync(golden('snapshot.1b'), join(dir, 'version-2', 'snapshot.10'));
-    const alone = await runFilesCommand(['check', dir]);
-    expect([alone.status, alone.errors.at(-1)]).toEqual([1, expect.stringContaining('A server would start, but')]);
-    writeFileSync(join(dir, 'version-2', 'log.1'), txnLogHeader());
     const { status, errors } = await runFilesCommand(['check', dir]);
     expect([status, errors.at(-1)]).toEqual([1, expect.stringContaining('the end of the transaction log is missing')]);
   });
@@ -268,6 +264,7 @@ describe('zoowalk files check', () => {
       { 'log.1': logOf(1), 'log.2.gz': 'x', 'log.100000001': logOf(EPOCH + 1) },
       'log.2.gz is ignored',
     ],
+    ['the last entry', { 'log.1': Buffer.from(logOf(1)).fill(1, 60, 61) }, 'has a checksum mismatch'],
     ['the newest snapshot', { 'log.1': logOf(1), 'snapshot.5.bak': 'x' }, 'snapshot.5.bak is ignored'],
     ['the contents of two logs', { 'log.1': '', 'log.100000001': '' }, 'log.1 is empty, and is not the newest'],
     ['the end of the log before an empty one', { 'log.1': logOf(1), 'log.4': '' }, 'log.4 is named after the next one'],
@@ -279,19 +276,26 @@ describe('zoowalk files check', () => {
     expect((await runFilesCommand(['repair', dir, '--dry-run'])).status).toBe(1);
   });
 
-  test('fails if a renamed log may continue after the snapshot', async () => {
-    copyFileSync(golden('log.1'), join(dir, 'version-2', 'log.1.fixed'));
-    const { status, out } = await runFilesCommand(copyGoldenFiles('snapshot.1b'));
-    expect([status, out[0]]).toEqual([1, expect.stringContaining('0x1c seems to be missing: log.1.fixed')]);
-    const report = await runFilesCommand(['repair', dir, '--dry-run']);
-    expect(report.out[1]).toContain('missing: an unknown number of transactions starting at 0x1c; log.1.fixed');
+  test('fails on data-missing, which repair reports and keeps', async () => {
+    writeFileIn(join(dir, 'version-2'), 'data-missing', '');
+    const message = expect.stringContaining('data-missing shows that');
+    expect(await runFilesCommand(copyGoldenFiles('snapshot.0', 'log.1'))).toMatchObject({
+      status: 1,
+      errors: [message],
+    });
+    const into = join(dir, 'copy');
+    const repair = await runFilesCommand(['repair', dir, '--into', into]);
+    expect([repair.status, repair.out[0]]).toEqual([1, message]);
+    expect(await runFilesCommand(['check', into])).toMatchObject({ status: 1, errors: [message] });
+    const [json = ''] = (await runFilesCommand(['repair', dir, '--dry-run', '--json'])).out;
+    expect(JSON.parse(json)).toMatchObject({ isDataMissing: true, isExact: false, leftOut: [] });
   });
 
   test('fails if snapshot.trust.empty hides that the first log is missing', async () => {
     writeFileIn(join(dir, 'version-2'), 'log.3', logOf(3));
     const config = writeFileIn(dir, 'zoo.cfg', `${dataSettings()}snapshot.trust.empty=true`);
-    const { status, out } = await runFilesCommand(['check', config]);
-    expect([status, out[0]]).toEqual([1, expect.stringContaining('0x2 seems to be missing')]);
+    const { status, errors } = await runFilesCommand(['check', config]);
+    expect([status, errors]).toEqual([1, [expect.stringContaining('0x2 is missing')]]);
   });
 
   test('fails if startup would discard complete transactions behind a sector of zeros', async () => {

@@ -1,6 +1,6 @@
 /** Tests the data directory lock, and that a locked directory can still be copied. */
 
-import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { type StartServerOptions, startServer } from '#commands/server/start-server.node.js';
@@ -88,6 +88,17 @@ test('a server starts with a warning if locking is unavailable', async () => {
 });
 
 describe('a data directory', () => {
+  test('keeps its empty log directory, and is refused while that is not mounted', async () => {
+    const dataLogDir = diskPath(dir, 'logs');
+    const options = { dataDir: diskPath(dir, 'data'), config: { dataLogDir } };
+    await (await start(options)).close();
+    renameSync(dataLogDir, diskPath(dir, 'unmounted'));
+    await expect(start(options)).rejects.toThrow('Mount the disk of dataLogDir');
+    expect(existsSync(dataLogDir)).toBe(false);
+    renameSync(diskPath(dir, 'unmounted'), dataLogDir);
+    await (await start(options)).close();
+  });
+
   test('has only regular files and can be copied while the server runs and after a kill', async () => {
     const dataDir = diskPath(dir, 'data');
     await using server = await startZoowalkProcess({ dataDir });
