@@ -83,8 +83,8 @@ export class QuorumPeer implements ElectingPeer {
   private readonly cnxns: ServerCnxnFactory;
   /** Persists changes of membership, and applies them to this server's ports and elections. */
   private readonly reconfiguration: PeerReconfiguration;
-  /** Keeps a server that may have lost its disk from voting until it has synchronized with a leader. */
-  private readonly missingData: MissingData;
+  /** Restricts the vote of a server that may have lost its disk, until it has synchronized with a leader. */
+  readonly missingData: MissingData;
   /** Restores a backup: the leader steps down, is reelected, and starts its next epoch from the backup. */
   private readonly memberRestore = new MemberRestore(this);
   /** Makes a new leader stop waiting for a quorum if a server that elected it is looking again. */
@@ -142,10 +142,9 @@ export class QuorumPeer implements ElectingPeer {
    */
   async start(): Promise<Address> {
     const { world, id } = this;
-    const { server } = this.configuration;
+    const { server, peer } = this.configuration;
     try {
       const address = await this.cnxns.open();
-      this.missingData.detect(this.configuration.peer.autocreateDb);
       // Do not take a snapshot after loading. The tail of the log may be uncommitted, and a snapshot could not be
       // truncated. `openDatabase` takes one only if there is none, in which case the log cannot be truncated either.
       const settings = {
@@ -154,7 +153,9 @@ export class QuorumPeer implements ElectingPeer {
         // A transaction counts as durable only once the configurations saved before it are.
         barrier: this.reconfiguration.store,
       };
-      const database = await openDatabase(world, settings);
+      const database = await openDatabase(world, settings, (found) =>
+        this.missingData.detect(found, peer.autocreateDb),
+      );
       const { lastAppendedZxid } = database;
       const epochs = loadEpochs(world, `${server.dataDir}/${VERSION_DIR}`, lastAppendedZxid);
       this.storage = { database, epochs };
@@ -326,7 +327,7 @@ export class QuorumPeer implements ElectingPeer {
 
   /** The zxid with which this server runs for leader: normally the last one in its log. */
   initialVoteZxid(): Zxid {
-    if (this.missingData.isSuspected) return UNKNOWN_ZXID;
+    if (this.missingData.vote === 'none') return UNKNOWN_ZXID;
     // A pending restore counts as one more transaction. This server was the leader, so no other server of its epoch has
     // a zxid that high, and it wins the election.
     return zxid(this.database.lastAppendedZxid + (this.seeksReelection ? 1n : 0n));
@@ -350,6 +351,7 @@ export class QuorumPeer implements ElectingPeer {
   elected(vote: Vote): void {
     this.establishedEpoch = null;
     this.stepDown.reset();
+    this.missingData.onElected(vote);
     this.metrics.onElectionEnd();
     if (vote.leader === this.id) this.disloyalVoterCheck.onStartLeading();
     else this.memberRestore.abort(`Server ${vote.leader} was elected instead`);

@@ -1,86 +1,71 @@
 /**
- * Detects an empty data directory on an ensemble member that runs with `db.autocreate=false`.
+ * Decides how a member may vote if it lacks data. It may be new, or it may have lost writes that it had acknowledged, and
+ * then its vote could elect a leader without them. The restriction ends once it has synced with a leader, or if the
+ * operator creates a file named `initialize`.
  *
- * The server may be new, or it may have lost its data. Two servers that lost their data could form a quorum and discard
- * the whole history. Such a server therefore does not vote until it has synced with a leader, unless an `initialize`
- * file says that the ensemble is new.
- *
- * A marker file preserves this state if the server restarts before it has synced.
+ * Apache's server restricts only an empty member, and only with `db.autocreate=false`.
  *
  * @apache server.persistence.FileTxnSnapLog#restore, zkServer-initialize.sh
  */
 import type { Disk, World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import { sortLogNames, sortSnapshotNames, VERSION_DIR } from '#20-data-files/file-names.js';
-import { ensureDirectory } from '#32-storage/startup/data-directories.js';
+import type { Candidate } from '#15-fast-leader-election/election-round.js';
+import { hasHistory } from '#15-fast-leader-election/extensions/empty-voter.js';
+import { VERSION_DIR } from '#20-data-files/file-names.js';
+import { DATA_MISSING_FILE, isDataMissing, markDataMissing } from '#32-storage/startup/data-missing.js';
+import type { StartupFindings } from '#32-storage/startup/startup-findings.js';
 import { bestEffort } from '#runtime/disk-errors.js';
 
-type DataDirs = Pick<ServerConfig, 'dataDir' | 'dataLogDir' | 'autocreateDataDir'>;
-
-const INITIALIZE_FILE = 'initialize';
-const MARKER_FILE = 'data-missing';
-
-const MISSING_DATA_WARNING =
-  'no data found: with db.autocreate=false this server does not vote until it has synced with a leader. If the whole ' +
-  'ensemble is new, create an empty file named initialize in the dataLogDir of each server and restart it';
+export const INITIALIZE_FILE = 'initialize';
 
 export class MissingData {
-  /** True if this server may have lost its data, in which case it must not vote. */
-  isSuspected = false;
+  /** `restricted` is the vote of an `EmptyVoter`. With `none`, the server can only join an established leader. */
+  vote: 'full' | 'restricted' | 'none' = 'full';
   private readonly world: Pick<World, 'disk' | 'log'>;
-  private readonly dirs: DataDirs;
+  private readonly snapshotDirectory: string;
+  private readonly dataLogDir: string;
 
-  constructor(world: Pick<World, 'disk' | 'log'>, dirs: DataDirs) {
+  constructor(world: Pick<World, 'disk' | 'log'>, dirs: Pick<ServerConfig, 'dataDir' | 'dataLogDir'>) {
     this.world = world;
-    this.dirs = dirs;
+    this.snapshotDirectory = `${dirs.dataDir}/${VERSION_DIR}`;
+    this.dataLogDir = dirs.dataLogDir;
   }
 
-  /**
-   * Must be called before the database is loaded, because loading writes the first snapshot.
-   * @param allowEmpty whether to treat an empty directory as a new server
-   */
-  detect(allowEmpty: boolean): void {
-    this.isSuspected = detectMissingData(this.world, this.dirs, allowEmpty);
-    if (this.isSuspected) this.world.log.warn(MISSING_DATA_WARNING);
+  /** Must be called before the first snapshot is written, after which the directory no longer looks empty. */
+  detect(
+    { isNew, isLogTailMissing }: Pick<StartupFindings, 'isNew' | 'isLogTailMissing'>,
+    autocreateDb: boolean,
+  ): void {
+    const { disk } = this.world;
+    if (disk.exists(`${this.dataLogDir}/${INITIALIZE_FILE}`)) {
+      removeIfExists(disk, this.snapshotDirectory, DATA_MISSING_FILE);
+      removeIfExists(disk, this.dataLogDir, INITIALIZE_FILE);
+      return;
+    }
+    if (isNew) markDataMissing(disk, this.snapshotDirectory);
+    // Such a server could not lead either: its tree may hold part of a transaction.
+    if (isLogTailMissing) this.vote = 'none';
+    else if (isDataMissing(disk, this.snapshotDirectory)) this.vote = autocreateDb ? 'restricted' : 'none';
   }
 
-  /** Allows the server to vote again. */
+  /** The voters of a new ensemble have nothing to lose, even if their first epoch is interrupted. */
+  onElected(winner: Candidate): void {
+    if (this.vote === 'restricted' && !hasHistory(winner)) this.onSynchronized();
+  }
+
   onSynchronized(): void {
-    if (this.isSuspected) clearMissingDataMarker(this.world, this.dirs);
-    this.isSuspected = false;
+    if (this.vote === 'full') return;
+    this.vote = 'full';
+    const { disk, log } = this.world;
+    bestEffort(log, `remove ${DATA_MISSING_FILE}`, () =>
+      removeIfExists(disk, this.snapshotDirectory, DATA_MISSING_FILE),
+    );
   }
 }
 
-function detectMissingData({ disk, log }: Pick<World, 'disk' | 'log'>, dirs: DataDirs, allowEmpty: boolean): boolean {
-  const { dataDir, dataLogDir, autocreateDataDir } = dirs;
-  const isNew = removeIfExists(disk, dataLogDir, INITIALIZE_FILE);
-  const directory = `${dataDir}/${VERSION_DIR}`;
-  if (isNew || allowEmpty) {
-    clearMissingDataMarker({ disk, log }, dirs);
-    return false;
-  }
-  if (disk.exists(`${directory}/${MARKER_FILE}`)) return true;
-  if (hasData(disk, directory) || hasData(disk, `${dataLogDir}/${VERSION_DIR}`)) return false;
-  ensureDirectory(disk, directory, autocreateDataDir);
-  disk.open(`${directory}/${MARKER_FILE}`, 'create').close();
-  disk.syncDirectory(directory);
-  return true;
-}
-
-function clearMissingDataMarker({ disk, log }: Pick<World, 'disk' | 'log'>, { dataDir }: DataDirs): void {
-  bestEffort(log, `remove ${MARKER_FILE}`, () => removeIfExists(disk, `${dataDir}/${VERSION_DIR}`, MARKER_FILE));
-}
-
-function hasData(disk: Disk, directory: string): boolean {
-  if (!disk.exists(directory)) return false;
-  const names = disk.list(directory);
-  return sortSnapshotNames(names).length + sortLogNames(names).length > 0;
-}
-
-function removeIfExists(disk: Disk, directory: string, name: string): boolean {
+function removeIfExists(disk: Disk, directory: string, name: string): void {
   const path = `${directory}/${name}`;
-  if (!disk.exists(path)) return false;
+  if (!disk.exists(path)) return;
   disk.remove(path);
   disk.syncDirectory(directory);
-  return true;
 }

@@ -91,7 +91,10 @@ test.each([
     ? await startEnsemble()
     : new SimulatedEnsemble({ seed: 1, server: { readOnlyModeEnabled: true } });
   if (hasLed) for (const id of [1, 2]) zoo.member(id).crash();
-  else await zoo.settle(zoo.member(3).start());
+  else {
+    zoo.member(3).initialize();
+    await zoo.settle(zoo.member(3).start());
+  }
   await zoo.simulation.runFor(5000);
   expect(zoo.member(3).machine.logEntries.map(({ message }) => message)).toContain(
     'cannot find a leader: entering read-only mode',

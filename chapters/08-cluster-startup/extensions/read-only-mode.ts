@@ -32,7 +32,7 @@ export function withReadOnlyMode(election: Election, peer: ReadOnlyModePeer): El
       const graceMs = Math.max(MIN_GRACE_MS, member.serverConfig.tickTimeMs);
       let server: ZooKeeperServer | null = null;
       const timer = member.world.clock.schedule(graceMs, () => {
-        if (peer.missingData.isSuspected || !isConsistent(member.database.tree)) return;
+        if (peer.missingData.vote !== 'full' || !isConsistent(member.database.tree)) return;
         server = startReadOnlyServer(member, (error) => peer.onFailure(error));
       });
       try {

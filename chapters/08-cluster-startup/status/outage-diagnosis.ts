@@ -5,9 +5,11 @@
 import type { Log } from '#00-introduction/world.js';
 import { hex } from '#06-network-protocol/ids.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { INITIALIZE_FILE } from '#08-cluster-startup/extensions/missing-data.js';
 import type { QuorumVerifier } from '#14-leader-election/quorum-verifier.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
+import { hasHistory } from '#15-fast-leader-election/extensions/empty-voter.js';
 import { configVersionOf, type Notification } from '#15-fast-leader-election/notification.js';
 import {
   type ElectingPeer,
@@ -55,6 +57,7 @@ export class OutageDiagnosis implements ElectionDiagnosis {
       ...[...heard].flatMap(([id, notification]) => this.unusableVote(id, notification, heard)),
     ];
     if (this.peer.initialVoteZxid() === UNKNOWN_ZXID) causes.push(lacksData(this.peer.id));
+    if (this.peer.missingData?.vote === 'restricted') causes.push(...this.awaitedVoters(heard));
     this.report(causes.length > 0 ? causes : ['the voters answer, but do not agree on a leader; see their logs']);
   }
 
@@ -97,6 +100,16 @@ export class OutageDiagnosis implements ElectionDiagnosis {
     ];
   }
 
+  private awaitedVoters(heard: Notifications): string[] {
+    const { id, configuration, membership } = this.peer;
+    const awaited = [...membership.committed.votingMembers.keys()].filter((each) => each !== id && !heard.has(each));
+    if (awaited.length === 0 || ![...heard.values()].some(({ vote }) => hasHistory(vote))) return [];
+    return [
+      `this server has no data, so it waits for server ${awaited.join(', ')}, which may have writes that the others lack. ` +
+        `If those are lost for good, create the empty file ${configuration.server.dataLogDir}/${INITIALIZE_FILE} and restart this server`,
+    ];
+  }
+
   private unusableVote(id: ServerId, { vote, config }: Notification, heard: Notifications): string[] {
     const { configuration, membership } = this.peer;
     if (vote.zxid === UNKNOWN_ZXID) return [lacksData(id)];
@@ -117,7 +130,8 @@ export class OutageDiagnosis implements ElectionDiagnosis {
 }
 
 const lacksData = (id: ServerId): string =>
-  `server ${id} has no data, and with db.autocreate=false it does not vote without a file named initialize`;
+  `server ${id} does not vote: it has no data and db.autocreate=false, or it lacks the end of its log. Start the other ` +
+  `servers, or to let it vote as it is, create an empty file named ${INITIALIZE_FILE} in its dataLogDir and restart it`;
 
 /** The addresses may differ between servers, for example behind proxies. */
 function votersIn(config: string): string {

@@ -63,7 +63,7 @@ steps:
       at: QuorumPeer.start
       calls: cnxns.open
       folds:
-        - { at: missingData.detect, lines: 10 }
+        - { at: // Do not take a snapshot, lines: 8 }
         - { at: retireOutdatedMembershipFile, lines: 6 }
         - { at: "'success'", lines: 7 }
 
@@ -85,7 +85,7 @@ steps:
       calls: openDatabase
       show: { id: id }
       folds:
-        - { at: missingData.detect, lines: 10 }
+        - { at: // Do not take a snapshot, lines: 8 }
         - { at: retireOutdatedMembershipFile, lines: 6 }
         - { at: "'success'", lines: 7 }
 
@@ -110,7 +110,7 @@ steps:
       calls: loadEpochs
       show: { last zxid: lastAppendedZxid }
       folds:
-        - { at: missingData.detect, lines: 10 }
+        - { at: // Do not take a snapshot, lines: 8 }
         - { at: retireOutdatedMembershipFile, lines: 6 }
         - { at: "'success'", lines: 7 }
 

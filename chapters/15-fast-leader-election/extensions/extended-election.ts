@@ -7,6 +7,7 @@ import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import type { Candidate, ElectionRound } from '#15-fast-leader-election/election-round.js';
 import { haveSurvivorsAgreed } from '#15-fast-leader-election/extensions/early-finish.js';
+import { EmptyVoter } from '#15-fast-leader-election/extensions/empty-voter.js';
 import { Joiners } from '#15-fast-leader-election/extensions/joiners.js';
 import { missedOurVote } from '#15-fast-leader-election/extensions/missed-vote.js';
 import { Probe } from '#15-fast-leader-election/extensions/probe.js';
@@ -22,11 +23,15 @@ export class ExtendedElection extends FastLeaderElection {
   private readonly joiners = new Joiners(this.peer, this.electorate, this.options.maxNotificationIntervalMs);
   private probe = new Probe();
   private reconnector: Reconnector | null = null;
+  /** Null unless this server is a voter that may have lost its disk. */
+  private emptyVoter: EmptyVoter | null = null;
   private lastElection: { readonly leader: ServerId; readonly votes: ElectionRound['votes'] } | null = null;
 
   protected override beginAttempt(attempt: ElectionAttempt): void {
     this.probe = new Probe(this.peer.stepDown?.hasLostQuorum);
     this.reconnector = new Reconnector(this.world.clock, this.electorate, this.connections, this.peer.diagnosis);
+    const isRestricted = this.peer.missingData?.vote === 'restricted' && this.electorate.isVoter(this.peer.id);
+    this.emptyVoter = isRestricted ? new EmptyVoter(this.electorate) : null;
     super.beginAttempt(attempt);
   }
 
@@ -60,6 +65,14 @@ export class ExtendedElection extends FastLeaderElection {
 
   protected override onNotification(attempt: ElectionAttempt, sender: ServerId, vote: Vote): void {
     if (this.electorate.isVoter(sender) && this.probe.releaseVote(vote)) this.sendNotifications(attempt);
+    // A server without a vote may join an established leader, but must not help to elect one.
+    if (vote.state === 'looking' && [vote.zxid, this.peer.initialVoteZxid()].includes(UNKNOWN_ZXID)) return;
+    this.emptyVoter?.record(sender, vote);
+    if (vote.state === 'looking' && this.emptyVoter?.isRestricted(this.candidacy)) {
+      for (const [voter, usable] of this.emptyVoter.usableVotes) this.countVote(attempt, voter, usable);
+      this.decideOrWait(attempt);
+      return;
+    }
     if (this.joiners.needsCandidate(sender, vote)) {
       // There is no vote to count yet. The sender ignores candidates from earlier rounds, so catch up with its round.
       if (vote.electionEpoch > attempt.round.electionEpoch) this.restart(attempt, vote.electionEpoch);
@@ -67,9 +80,7 @@ export class ExtendedElection extends FastLeaderElection {
       this.decideOrWait(attempt);
       return;
     }
-    // A server that has lost its data may join an established leader, but must not help to elect one.
-    if (vote.state !== 'looking' || (vote.zxid !== UNKNOWN_ZXID && this.peer.initialVoteZxid() !== UNKNOWN_ZXID))
-      super.onNotification(attempt, sender, vote);
+    super.onNotification(attempt, sender, vote);
   }
 
   /** A server that has only just started looking did not count the votes that it received before, so it gets ours again. */
@@ -86,12 +97,14 @@ export class ExtendedElection extends FastLeaderElection {
 
   /** Fewer followers suffice if a change of membership was abandoned, or an oracle picks one of two servers. */
   protected override establishedLeader(round: ElectionRound, sender: ServerId, vote: Vote): Vote | null {
+    // Others may have elected this server for the part of a history that it has received.
+    if (vote.leader === this.peer.id && this.emptyVoter?.maySupport(vote) === false) return null;
     return super.establishedLeader(round, sender, vote) ?? leaderWithSmallerQuorum(this.electorate, round, vote);
   }
 
   /** No better vote can be in flight if the last leader has crashed, and all other voters agree. */
   protected override remainingWaitMs(round: ElectionRound): number | null {
-    const remainingMs = super.remainingWaitMs(round);
+    const remainingMs = this.emptyVoter?.maySupport(round.proposal) === false ? null : super.remainingWaitMs(round);
     this.finalizeDeadlineMs = remainingMs === null ? null : this.world.clock.monotonicMs() + remainingMs;
     if (remainingMs === null || this.lastElection === null) return remainingMs;
     return haveSurvivorsAgreed(round, this.lastElection.leader, this.electorate, this.connections) ? 0 : remainingMs;

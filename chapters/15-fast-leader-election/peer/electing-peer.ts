@@ -47,6 +47,8 @@ export interface ElectingPeer {
   /** The election records here the epoch in the vote of each looking voter that it replies to. */
   readonly lastVotedEpochs?: Map<ServerId, bigint>;
   readonly diagnosis?: ElectionDiagnosis;
+  /** The vote is `restricted` while the server may have lost its disk. */
+  readonly missingData?: { readonly vote: 'full' | 'restricted' | 'none' };
   /** True if the server stepped down voluntarily and must be reelected, so every voter has to receive its vote. */
   readonly seeksReelection?: boolean;
   /** Whether the server stepped down because it did not hear from a quorum, so it may be unable to receive. */

@@ -125,6 +125,7 @@ test.each([
 test('a read-only member reports no leader', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, server: { readOnlyModeEnabled: true } });
   const member = zoo.member(1);
+  member.initialize();
   await zoo.settle(member.start());
   await zoo.simulation.runUntil(() => member.peer?.server?.isReadOnly === true);
   expect(await send(member, 'leader')).toEqual({ command: 'leader', error: 'server is not initialized' });

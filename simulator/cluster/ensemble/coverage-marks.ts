@@ -17,6 +17,7 @@ export const COVERAGE_MARKS = [
   'a learner installed a snapshot (SNAP)',
   'a snapshot was sent during concurrent writes',
   'a server restarted with an empty disk',
+  'a lost disk left a commit on less than a quorum',
   'a server stopped after a disk error',
   'a new leader committed a proposal from an earlier epoch',
   'an uncommitted proposal was discarded after a failover',
@@ -59,6 +60,7 @@ export function countCoverageMarks(run: EnsembleFaultRun): ReadonlyMap<CoverageM
     run.stateChecker?.leaders.overlappedReadCount ?? 0,
   );
   count('a REVALIDATE waited behind forwarded requests', run.stateChecker?.leaders.heldRevalidateCount ?? 0);
+  count('a lost disk left a commit on less than a quorum', run.stateChecker?.lostDisks.riskyCount ?? 0);
   countServerMarks(run, count);
   countSessionMarks(run, count);
   countMembershipMarks(run, count);

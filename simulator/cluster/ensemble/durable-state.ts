@@ -7,11 +7,13 @@ import { FILE_HEADER_BYTES } from '#20-data-files/txn-log-format.js';
 import { nextConfigPath } from '#25-production-ensemble/configuration-files.js';
 import { MEMBERSHIP_FILE } from '#25-production-ensemble/reconfig/membership-file.js';
 import { REPLACEMENT_PREFIX } from '#32-storage/history/truncate-log.js';
+import { DATA_MISSING_FILE } from '#32-storage/startup/data-missing.js';
 import type { ZabChecker } from '#simulator/checkers/zab-checker.js';
 import { ZOO_CFG } from '#simulator/cluster/ensemble/config-on-disk.js';
 import type { SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import type { SimulatedDisk } from '#simulator/world/disk/simulated-disk.js';
 import type { SimulatedFile } from '#simulator/world/disk/simulated-file.js';
+import type { SimulatedNamespace } from '#simulator/world/disk/simulated-namespace.js';
 
 // A log entry is a checksum, a length, the transaction and an end marker. The zxid follows the session ID and the cxid.
 const ENTRY_PREFIX_BYTES = 12;
@@ -26,8 +28,9 @@ export class DurableState {
   private readonly lastEntryOffsets = new WeakMap<SimulatedFile, number>();
   private cachedLastZxid: Zxid | null = null;
 
-  constructor({ machine, configuration }: SimulatedMember, checker: ZabChecker) {
-    this.disk = machine.disk;
+  /** @param namespace the files of a disk that is about to be replaced. Default: those of the server's current disk */
+  constructor({ machine, configuration }: SimulatedMember, checker: ZabChecker, namespace?: SimulatedNamespace) {
+    this.disk = namespace ? Object.create(machine.disk, { namespace: { value: namespace } }) : machine.disk;
     this.dataDir = configuration.server.dataDir;
     this.dataLogDir = configuration.server.dataLogDir;
     this.checker = checker;
@@ -53,6 +56,10 @@ export class DurableState {
 
   get currentEpoch(): bigint {
     return BigInt(this.readText(`${this.dataDir}/${VERSION_DIR}/${CURRENT_EPOCH}`));
+  }
+
+  get hasSynchronized(): boolean {
+    return this.currentEpoch > 0n && !this.disk.durableBytes(`${this.dataDir}/${VERSION_DIR}/${DATA_MISSING_FILE}`);
   }
 
   /** Whether the server has saved this version of the configuration, as proposed or as committed. */

@@ -12,7 +12,7 @@ import {
   type SimulatedMember,
 } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
-/** How often a pending disk wipe checks whether the servers have converged. */
+/** How often a pending disk wipe checks whether it may proceed. */
 const POLL_INTERVAL_MS = 500;
 /** Longer than any fsync takes. */
 const FINAL_RESTART_DELAY_MS = 10_000;
@@ -38,12 +38,12 @@ export class EnsembleFaultInjector {
   readonly lostServers = new Set<SimulatedMember>();
   /** Restarts the process on a client machine. */
   restartClient: (name: string) => void = () => {};
-  /** Called when a server's disk has been replaced. */
+  /** Called just before a server's disk is replaced. */
   onWipe: (member: SimulatedMember) => void = () => {};
   private readonly zoo: SimulatedEnsemble;
   private readonly disks: ReadonlyMap<SimulatedMember, DiskFaultInjector>;
   private readonly clients: readonly string[];
-  private readonly isConverged: () => boolean;
+  private readonly mayWipe: (member: SimulatedMember) => boolean;
   private readonly baseInjector: FaultInjector;
   /** The faults that wait for their trigger, each with the number of occurrences so far. */
   private readonly armed = new Map<EnsembleFault, number>();
@@ -56,19 +56,19 @@ export class EnsembleFaultInjector {
   /**
    * @param disks their speed in the absence of faults
    * @param clients the names of the client machines
-   * @param isConverged whether all servers have the same transactions, so that one may lose its disk
+   * @param mayWipe whether the ensemble must survive the loss of this server's disk
    */
   constructor(
     zoo: SimulatedEnsemble,
     disks: EnsemblePlan['disks'],
     clients: readonly string[],
-    isConverged: () => boolean,
+    mayWipe: (member: SimulatedMember) => boolean,
   ) {
     this.zoo = zoo;
     const { random } = zoo.simulation;
     this.disks = new Map(zoo.members.map((each) => [each, new DiskFaultInjector(each, random, disks === 'slow')]));
     this.clients = clients;
-    this.isConverged = isConverged;
+    this.mayWipe = mayWipe;
     const servers = new Map(zoo.members.map((member) => [member.id, this.toFaultTarget(member)]));
     const server = (id: number | bigint): FaultTarget => servers.get(zoo.member(id).id) as FaultTarget;
     this.baseInjector = new FaultInjector({
@@ -284,12 +284,12 @@ export class EnsembleFaultInjector {
     return [...this.zoo.members.map(({ machine }) => machine.name), ...this.clients];
   }
 
-  /** Restarts lost servers while the rest are not a quorum of every configuration that one of them uses. */
+  /** Restarts lost servers while those of the rest that have data are not a quorum of every configuration in use. */
   private reviveUntilQuorum(): void {
     const [lost] = this.lostServers;
     if (lost === undefined) return;
     const remaining = this.zoo.members.filter((member) => !this.lostServers.has(member));
-    const ids = new Set(remaining.map(({ id }) => id));
+    const ids = new Set(remaining.filter(({ peer }) => peer?.missingData.vote !== 'restricted').map(({ id }) => id));
     const peers = remaining.flatMap(({ peer, isStarted }) => (peer && isStarted ? peer : []));
     const verdicts = peers.map(({ membership: { committed, proposed }, epochs }) => {
       // A proposal that a later epoch has left behind must not block the ensemble.
@@ -351,14 +351,14 @@ export class EnsembleFaultInjector {
 
   private wipe(member: SimulatedMember): void {
     if (this.isStopped) return;
-    if (!this.isConverged()) {
+    if (!this.mayWipe(member)) {
       this.zoo.simulation.schedule(POLL_INTERVAL_MS, () => this.wipe(member));
       return;
     }
     member.crash();
+    this.onWipe(member);
     member.machine.disk.replace();
     this.wipedDisks++;
-    this.onWipe(member);
     this.start(member);
   }
 

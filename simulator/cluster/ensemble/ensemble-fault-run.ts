@@ -46,7 +46,11 @@ import {
   occurrenceOnDisk,
 } from '#simulator/cluster/ensemble/protocol-events.js';
 import { ReconfigNemesis } from '#simulator/cluster/ensemble/reconfig-nemesis.js';
-import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
+import {
+  CLIENT_PORT,
+  SimulatedEnsemble,
+  type SimulatedMember,
+} from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { StateChecker } from '#simulator/cluster/ensemble/state-checker.js';
 import { Transcript } from '#simulator/cluster/server/transcript.js';
 import { shrinkPlan } from '#simulator/world/shrink-plan.js';
@@ -130,10 +134,13 @@ export class EnsembleFaultRun {
     });
     const names = Array.from({ length: plan.clients }, (_, index) => `client${index + 1}`);
     this.clients = names.map((name, index) => new ClientWorkload(zoo, name, clientProfileOf(plan, index)));
-    const mayWipe = (): boolean => this.isConverged && (this.stateChecker?.isAnyDiskExpendable ?? true);
+    // Only the election keeps an empty server from discarding writes. In a lab, a wipe always waits for convergence.
+    const trustsElection = checksState && plan.faults.every(({ kind }) => kind !== 'wrong leader');
+    const mayWipe = (member: SimulatedMember): boolean =>
+      (trustsElection || this.isConverged) && (this.stateChecker?.isExpendable(member) ?? true);
     this.faults = new EnsembleFaultInjector(zoo, plan.disks, names, mayWipe);
     this.faults.restartClient = (name) => this.clients[names.indexOf(name)]?.restart();
-    this.faults.onWipe = (member) => this.stateChecker?.recoveries.get(member)?.onEmptyDisk();
+    this.faults.onWipe = (member) => this.stateChecker?.onWipe(member);
     zoo.simulation.onEvent((event) => this.faults.onOccurrence(occurrenceOnDisk(event)));
     if (plan.isShort) zoo.simulation.onEvent((event) => this.faults.onOccurrence(occurrenceOfIo(event)));
   }

@@ -26,10 +26,7 @@ export type DataFault = { readonly atMs: number; readonly forMs: number } & (
   | { readonly kind: 'stalled disk'; readonly server: number }
   /** Every disk but this server's stalls, so its ACKs wait for a quorum. */
   | { readonly kind: 'other disks stalled'; readonly server: number }
-  /**
-   * Restarts a server with an empty disk. The wipe waits until all servers have converged, because a quorum that
-   * includes a wiped server could otherwise lose committed writes.
-   */
+  /** Restarts a server with an empty disk. The wipe waits while the ensemble need not survive it. */
   | { readonly kind: 'wiped disk'; readonly server: number }
   /** Restarts a server and crashes it again after `afterSteps` disk operations. */
   | { readonly kind: 'interrupted start'; readonly server: number; readonly afterSteps: number }
@@ -161,7 +158,7 @@ function formatEffect(fault: EnsembleFault): string {
     case 'other disks stalled':
       return `the disks of all servers but ${fault.server} stall ${duration}`;
     case 'wiped disk':
-      return `server ${fault.server} restarts with an empty disk, once all servers have converged`;
+      return `server ${fault.server} restarts with an empty disk, as soon as the others can make up for it`;
     case 'interrupted start':
       return `server ${fault.server} reboots, crashes after ${fault.afterSteps} disk operations, and restarts at ${fault.atMs + fault.forMs} ms`;
     case 'permanent crash':

@@ -51,7 +51,7 @@ export const FEATURES = [
 ] as const;
 
 /** Each of these is drawn from its own random stream, so adding one leaves the other choices of a seed as they are. */
-export const INDEPENDENT_FEATURES = ['slow reads', 'throttled learners'] as const;
+export const INDEPENDENT_FEATURES = ['slow reads', 'throttled learners', 'a lost disk'] as const;
 
 export type Feature = (typeof FEATURES | typeof INDEPENDENT_FEATURES)[number];
 

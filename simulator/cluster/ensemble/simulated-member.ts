@@ -3,12 +3,14 @@ import type { Disk, World } from '#00-introduction/world.js';
 import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { PeerConfiguration } from '#08-cluster-startup/config/configuration.js';
+import { INITIALIZE_FILE } from '#08-cluster-startup/extensions/missing-data.js';
 import { createServerRoles, QuorumPeer, type QuorumPeerOptions } from '#08-cluster-startup/quorum-peer.js';
 import { QuorumOracleMaj } from '#14-leader-election/quorum-oracle-maj.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState } from '#14-leader-election/vote.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import type { Database } from '#32-storage/database.js';
+import { ensureDirectory } from '#32-storage/startup/data-directories.js';
 import { loadConfigurationFromDisk } from '#simulator/cluster/ensemble/config-on-disk.js';
 import { instrumentPeer, type TimedPeerEvent } from '#simulator/cluster/ensemble/peer-event.js';
 import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
@@ -139,6 +141,16 @@ export class SimulatedMember {
       if (this.machine.isRunning) this.stopReason = error as Error;
       throw error;
     }
+  }
+
+  /** Lets the next process vote even without data, as an operator can. */
+  initialize(): void {
+    if (!this.machine.isRunning) this.machine.restart();
+    const { disk } = this.machine.world;
+    const { dataLogDir } = this.configuration.server;
+    ensureDirectory(disk, dataLogDir, true);
+    disk.open(`${dataLogDir}/${INITIALIZE_FILE}`, 'create').close();
+    disk.syncDirectory(dataLogDir);
   }
 
   /** Simulates a power loss: data that was not fsynced is partly or wholly lost. */

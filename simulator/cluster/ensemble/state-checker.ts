@@ -15,7 +15,7 @@
  * - `reconfigs-overtake-no-write`: the transaction before a reconfig is committed when the reconfig takes effect.
  * - `no-configuration-is-skipped`: a member that holds a pending proposal has activated the configuration before it.
  * - `discarded-reconfigs-stay-discarded`: no server holds a proposal that a later epoch in its history has left out.
- * - Those of `LeaderChecker`, `RecoveryChecker`, `TxnChecker` and `ReplyChecker`.
+ * - Those of `LeaderChecker`, `LostDisks`, `RecoveryChecker`, `TxnChecker` and `ReplyChecker`.
  */
 import { hex, type Zxid, zxid } from '#06-network-protocol/ids.js';
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
@@ -31,6 +31,7 @@ import { CommittedHistory } from '#simulator/checkers/committed-history.js';
 import type { ReportViolation, Violation, ZabChecker } from '#simulator/checkers/zab-checker.js';
 import { DurableState } from '#simulator/cluster/ensemble/durable-state.js';
 import { LeaderChecker } from '#simulator/cluster/ensemble/leader-checker.js';
+import { LostDisks } from '#simulator/cluster/ensemble/lost-disks.js';
 import { RecoveryChecker } from '#simulator/cluster/ensemble/recovery-checker.js';
 import { ReplyChecker } from '#simulator/cluster/ensemble/reply-checker.js';
 import type { SimulatedEnsemble, SimulatedMember } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -46,6 +47,7 @@ export class StateChecker {
   readonly configurations: QuorumVerifier[];
   readonly replies: ReplyChecker;
   readonly leaders: LeaderChecker;
+  readonly lostDisks: LostDisks;
   readonly recoveries: ReadonlyMap<SimulatedMember, RecoveryChecker>;
   readonly fail: ReportViolation = (invariant, details) => {
     this.violation ??= { invariant, details, atMs: this.zoo.simulation.nowMs };
@@ -71,11 +73,12 @@ export class StateChecker {
       zoo.members.map((each) => [each, new RecoveryChecker(each, zoo.simulation.seed, this.fail)]),
     );
     this.leaders = new LeaderChecker(zoo, (holds) => this.serversWhere(holds), this.fail);
+    this.lostDisks = new LostDisks(zoo, checker, this.fail);
     const txns = new TxnChecker(this.fail);
     for (const [member, recovery] of this.recoveries) {
       member.startListeners.push((database) => {
         recovery.onStart(database);
-        if (member.peer) this.leaders.watch(member.peer);
+        if (member.peer) for (const watcher of [this.leaders, this.lostDisks]) watcher.watch(member.peer);
         intercept(database, 'apply', (apply, transaction) => {
           txns.beforeApply(database, transaction);
           return apply();
@@ -89,17 +92,19 @@ export class StateChecker {
     });
   }
 
-  /** Whether every server has exactly the committed history on its disk, and the ensemble would survive without any one. */
-  get isAnyDiskExpendable(): boolean {
-    const { members, verifier } = this.zoo;
-    const isStatic = this.configurations.length === 1 && !this.zoo.configuration.peer.reconfigEnabled;
-    const { lastZxid } = this.checker.history;
-    const isDurable = members.every(
-      ({ id, peer }) => peer?.database.lastAppendedZxid === lastZxid && this.disks.get(id)?.lastZxid === lastZxid,
-    );
+  /** Whether the ensemble must survive the loss of this server's disk: the others have their data, and a fixed membership. */
+  isExpendable({ id }: SimulatedMember): boolean {
+    const { members, verifier, configuration } = this.zoo;
+    const haveData = members.every((other) => other.id === id || this.disks.get(other.id)?.hasSynchronized);
     // A server that is a quorum by itself would start a new history.
-    const hasSoleQuorum = members.some(({ id }) => this.zoo.isQuorum(verifier, new Set([id])));
-    return isStatic && isDurable && verifier.failuresTolerated > 0 && !hasSoleQuorum;
+    return haveData && !configuration.peer.reconfigEnabled && !this.zoo.isQuorum(verifier, new Set([id]));
+  }
+
+  /** Call this before the disk is replaced. */
+  onWipe(member: SimulatedMember): void {
+    const holders = this.serversWhere((disk) => disk.holds(this.checker.history.lastZxid));
+    this.lostDisks.add(member.id, new DurableState(member, this.checker, member.machine.disk.namespace), holders);
+    this.recoveries.get(member)?.onEmptyDisk();
   }
 
   onBroadcastStart(id: ServerId, broadcast: LeaderBroadcast): void {
@@ -173,7 +178,8 @@ export class StateChecker {
     const disk = this.disks.get(id) as DurableState;
     // The ACK of UPTODATE names no proposal, and the ACK of a committed one no longer matters.
     if (!checker.proposal(acked) || checker.history.has(acked)) return;
-    if (disk.holds(acked) || disk.acceptedEpoch > epochOf(acked)) return;
+    if ([disk, ...this.lostDisks.of(id)].some((each) => each.holds(acked) || each.acceptedEpoch > epochOf(acked)))
+      return;
     const details = `server ${leader} counts an ACK of 0x${hex(acked)} from server ${id}, whose disk ends at 0x${hex(disk.lastZxid)}`;
     this.fail('counted-acks-are-on-disk', details);
   }
@@ -225,6 +231,8 @@ export class StateChecker {
   }
 
   private serversWhere(holds: (disk: DurableState) => boolean): Set<ServerId> {
-    return new Set([...this.disks].flatMap(([id, disk]) => (holds(disk) ? [id] : [])));
+    return new Set(
+      [...this.disks].flatMap(([id, disk]) => (holds(disk) || this.lostDisks.of(id).some(holds) ? [id] : [])),
+    );
   }
 }

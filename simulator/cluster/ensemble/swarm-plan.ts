@@ -3,6 +3,7 @@
  * triggers. A run with everything turned on is a poor test, because one fault keeps the ensemble from reaching the state
  * that another would break.
  */
+import { shuffled } from '#runtime/shuffled.js';
 import { FAULT_KINDS } from '#simulator/cluster/election/election-plan.js';
 import {
   aimAt,
@@ -74,6 +75,7 @@ const COMMON_FEATURES: readonly Feature[] = [
   'slow directories',
   'every kind of node',
   'slow reads',
+  'a lost disk',
 ];
 
 /** The faults that can recur throughout a run, because a machine is back to work soon after each. */
@@ -129,6 +131,7 @@ export function createSwarmPlan(seed: number, reconfig?: boolean): EnsemblePlan 
 function probabilityOf(feature: Feature, { participants, reconfig }: EnsemblePlan): number {
   if (feature === 'standalone') return participants === 1 ? 1 : 0;
   if (feature === 'an oracle') return participants === 2 ? 2 / 3 : 0;
+  if (feature === 'a lost disk' && (reconfig || participants === 1)) return 0;
   if (RECONFIG_FEATURES.includes(feature)) return reconfig ? 1 / 2 : 0;
   if (participants === 1) return ENSEMBLE_FEATURES.includes(feature) ? 0 : 1 / 3;
   return COMMON_FEATURES.includes(feature) ? 1 / 3 : 1 / 6;
@@ -178,10 +181,27 @@ function randomFaults(random: SeededRandom, plan: EnsemblePlan): EnsembleFault[]
     });
   }
   if (plan.features.includes('throttled learners')) faults.push(RECONNECTS);
+  if (plan.features.includes('a lost disk')) faults.push(...lostDiskFaults(random, plan));
   // A new server is started while the ensemble is already running.
   for (const server of ids.slice(plan.participants + plan.observers))
     faults.push({ kind: 'crash', server, atMs: 0, forMs: random.integer(durationMs / 2) });
   return faults.map(withRequestInFlight).sort((one, other) => one.atMs - other.atMs);
+}
+
+/** A minority misses some writes, and returns just as one of the others loses its disk and the rest fail. */
+function lostDiskFaults(random: SeededRandom, { participants, durationMs }: EnsemblePlan): EnsembleFault[] {
+  const voters = Array.from({ length: participants }, (_, index) => index + 1);
+  const [wiped = 1, ...others] = shuffled(voters, random);
+  const lagMs = random.integer(durationMs / 3);
+  const atMs = durationMs / 2 + random.integer(durationMs / 3);
+  const crashes = others.map((server, index): EnsembleFault => {
+    const timing =
+      index < others.length >> 1
+        ? { atMs: atMs - lagMs, forMs: lagMs }
+        : { atMs, forMs: skewedMs(random, MAX_FAULT_MS) };
+    return { kind: 'crash', server, ...timing };
+  });
+  return [...crashes, { kind: 'wiped disk', server: wiped, atMs, forMs: 0 }];
 }
 
 /** Such a partition is pointless unless it holds a request back. */

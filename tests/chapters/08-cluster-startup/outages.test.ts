@@ -63,7 +63,8 @@ test('an empty server that does not vote', async () => {
     machine.disk.replace();
     Object.assign(configuration, { peer: { ...configuration.peer, autocreateDb: false } });
   });
-  for (const id of [1, 2]) await expectCauses(zoo, id, /server 2 has no data.*db.autocreate=false.*initialize/);
+  for (const id of [1, 2])
+    await expectCauses(zoo, id, /server 2 does not vote.*no data.*db.autocreate=false.*initialize/);
 });
 
 test('a survivor whose peers have started a new history', async () => {

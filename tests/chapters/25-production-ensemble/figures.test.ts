@@ -167,6 +167,8 @@ const startTogether = async (zoo: SimulatedEnsemble, ...ids: number[]): Promise<
 test('a server with an empty disk forms a quorum with a stale one and loses a write', async () => {
   const { zoo, batchAt } = await loseFollowerDisk();
   zoo.member(3).crash();
+  // With this, it votes as Apache's server does.
+  zoo.member(2).initialize();
   await startTogether(zoo, 1, 2);
   expect(await batchAt(1)).toBe('batch=7');
   await startTogether(zoo, 3);
@@ -177,6 +179,7 @@ test('a server with an empty disk forms a quorum with a stale one and loses a wr
 test('no write is lost if the most up-to-date server is in the first quorum', async () => {
   const { zoo, batchAt } = await loseFollowerDisk();
   await zoo.simulation.runUntil(() => zoo.member(3).state === 'looking');
+  zoo.member(2).initialize();
   await startTogether(zoo, 2);
   await startTogether(zoo, 1);
   for (const id of [1, 2, 3]) expect(await batchAt(id)).toBe('batch=8');

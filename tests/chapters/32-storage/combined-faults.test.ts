@@ -168,7 +168,6 @@ test('a server that may have lost its data does not serve its empty tree in read
   await zoo.settle(follower.stop());
   const { disk } = follower.machine.world;
   for (const name of disk.list('/data/version-2')) disk.remove(`/data/version-2/${name}`);
-  Object.assign(zoo.configuration.peer, { autocreateDb: false });
   for (const { machine } of zoo.members) simulation.network.isolate(machine.name);
   await zoo.settle(follower.start());
   await simulation.runFor(20_000);

@@ -125,15 +125,12 @@ test.each(['EDQUOT', 'EFBIG'])('preallocation may fail with %s', async (code) =>
 });
 
 test('a member that has synchronized votes although it cannot remove data-missing', () => {
-  const missing = new MissingData(fixture.machine.world, {
-    dataDir: '/new',
-    dataLogDir: '/new',
-    autocreateDataDir: true,
-  });
-  missing.detect(false);
+  const missing = new MissingData(fixture.machine.world, { dataDir: '/new', dataLogDir: '/new' });
+  fixture.disk.makeDirectories('/new/version-2');
+  missing.detect({ isNew: true, isLogTailMissing: false }, false);
   failCalls(fixture.disk, /^remove /);
   missing.onSynchronized();
-  expect(missing.isSuspected).toBe(false);
+  expect(missing.vote).toBe('full');
 });
 
 test.each([/^listAsync/, /^sizeAsync/])('directory sizes are 0 if %s fails', async (pattern) => {

@@ -25,6 +25,7 @@ test('a member is ready only while it is part of a quorum', async () => {
   const zoo = new SimulatedEnsemble({ seed: 7, server: { readOnlyModeEnabled: true } });
   const [first, second, third] = zoo.members as [SimulatedMember, SimulatedMember, SimulatedMember];
   const until = (condition: () => boolean): Promise<void> => zoo.simulation.runUntil(condition);
+  first.initialize();
   await zoo.settle(first.start());
   expect(await readiness(first)).toBe('503 not serving\n');
   await until(() => first.peer?.server?.isReadOnly === true);

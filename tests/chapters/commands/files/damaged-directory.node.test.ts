@@ -96,12 +96,14 @@ async function startOn(files: Files, setup: Setup) {
     hasFailed = true;
   };
   server.start().then(() => server.failed.then(fail), fail);
-  await simulation.runUntil(() => hasFailed || server.server !== null);
+  // A member that lacks the end of its log waits for a leader.
+  const isWaiting = () => server instanceof QuorumPeer && server.missingData.vote === 'none';
+  await simulation.runUntil(() => hasFailed || isWaiting() || server.server !== null);
   const warnsOfLoss = fixture.warnings.some((warning) => LOSS_WARNING.test(warning));
-  return { isServing: !hasFailed, warnsOfLoss };
+  return { isServing: !hasFailed && !isWaiting(), warnsOfLoss };
 }
 
-const LOSS_WARNING = /seems to be missing|digest mismatch|transactions are missing|contains complete transactions/;
+const LOSS_WARNING = /digest mismatch|transactions are missing|contains complete transactions/;
 
 /** Whether recovery from the files gives a state that the history once had, and its zxid. */
 function recoverFrom(files: Files, history: ModelHistory) {
@@ -190,6 +192,6 @@ test.each<Setup>([
     outcomes.add(isExact ? 'exact' : 'not exact');
   });
   await fc.assert(property, { numRuns: isExhaustive ? 500 : 100 });
-  const expected = ['refused', 'exact', 'not exact', ...(setup.allowsTtl ? ['started', 'warned'] : [])];
+  const expected = ['refused', 'exact', 'not exact', ...(setup.allowsTtl ? ['started'] : [])];
   expect([...outcomes]).toEqual(expect.arrayContaining(expected));
 });
