@@ -55,7 +55,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'tests/chapters/21-distributed-lock/recipe-conformance.test.ts',
     'tests/chapters/23-load-balancing/discovery-exit.test.ts',
     'tests/chapters/25-production-ensemble/{restarts.node,rolling-restart}.test.ts',
-    'tests/chapters/26-monitoring/{admin/admin-server,admin/default-access,memory/memory-monitor}.node.test.ts',
+    'tests/chapters/26-monitoring/{admin/admin-server,admin/command-access,memory/memory-monitor}.node.test.ts',
     'tests/chapters/27-log-purging/backup-commands.node.test.ts',
     'tests/chapters/32-storage/operator-procedures.node.test.ts',
     'tests/chapters/commands/{main,shell/cli-command,shell/max-buffer}.node.test.ts',

@@ -1,6 +1,7 @@
 /** An ensemble as its operator sees it: which members exist, which server each one runs, and where its files and ports are. */
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { generateDigest } from '#03-acl/auth-providers.js';
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { removeTree } from '#runtime/node/file-tree.node.js';
@@ -29,6 +30,8 @@ const SETTINGS = {
   forceSync: 'no',
   // Allows a reconfig without a superuser.
   skipACL: 'yes',
+  // Backups and restores need one.
+  'DigestAuthenticationProvider.superDigest': generateDigest('root:secret'),
   'admin.enableServer': 'true',
   'admin.serverAddress': '127.0.0.1',
   'admin.snapshot.enabled': 'true',

@@ -70,8 +70,8 @@ export interface ServerConfig
   readonly adminEnableServer: boolean | null;
   /** -1 if unset. */
   readonly adminServerPort: number;
-  /** Empty for all interfaces. */
-  readonly adminServerAddress: string;
+  /** Empty for all interfaces, and null for that of the client port. */
+  readonly adminServerAddress: string | null;
   /** The URL prefix of admin commands. */
   readonly adminCommandUrl: string;
   /** Connections that are idle for longer are closed. */

@@ -47,7 +47,7 @@ describe('withDefaults', () => {
       snapshotCompression: 'none',
       adminEnableServer: null,
       adminServerPort: -1,
-      adminServerAddress: '',
+      adminServerAddress: null,
       adminCommandUrl: '/commands',
       adminIdleTimeoutMs: 30_000,
       adminRateLimiterIntervalMs: 300_000,

@@ -30,8 +30,8 @@ import {
   limit,
   localAddress,
   nonEmptyText,
+  orUnset,
   singletonList,
-  trueFalseOrUnset,
   trueOrFalse,
   yesOrNo,
 } from '#07-standalone-startup/config/value-types.js';
@@ -539,15 +539,12 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
     resolve: (value, config) => [...new Set([...value, 'srvr', ...(config.readOnlyModeEnabled ? ['isro'] : [])])],
   },
 
-  adminEnableServer: {
-    ...keyOrProperty(
-      'admin.enableServer',
-      trueFalseOrUnset,
-      '',
-      'Whether to start the HTTP admin server. Default: true with a zoo.cfg, or if admin.serverPort is set.',
-    ),
-    fallback: 'false',
-  },
+  adminEnableServer: keyOrProperty(
+    'admin.enableServer',
+    orUnset(trueOrFalse),
+    '',
+    'Whether to start the HTTP admin server. Default: true with a zoo.cfg, or if admin.serverPort is set.',
+  ),
   adminServerPort: keyOrProperty(
     'admin.serverPort',
     javaInteger(-1, 65535),
@@ -556,9 +553,9 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
   ),
   adminServerAddress: keyOrProperty(
     'admin.serverAddress',
-    localAddress,
-    '0.0.0.0',
-    'Address of the admin server; 0.0.0.0 for all interfaces.',
+    orUnset(localAddress),
+    '',
+    'Address of the admin server; 0.0.0.0 for all interfaces. Default: that of the client port.',
   ),
   adminCommandUrl: keyOrProperty('admin.commandURL', nonEmptyText, '/commands', 'URL prefix of the admin commands.'),
   adminIdleTimeoutMs: keyOrProperty(

@@ -98,11 +98,10 @@ export const trueOrFalse: ValueType<boolean> = {
   fallback: 'false',
 };
 
-/** A boolean for settings that distinguish unset from false. */
-export const trueFalseOrUnset: ValueType<boolean | null> = {
-  allowed: trueOrFalse.allowed,
-  parse: (text) => (text === '' ? null : trueOrFalse.parse(text)),
-};
+/** For a setting whose default depends on others. The empty string becomes null. */
+export function orUnset<T>(type: ValueType<T>): ValueType<T | null> {
+  return { ...type, parse: (text) => (text === '' ? null : type.parse(text)) };
+}
 
 export const yesOrNo: ValueType<boolean> = {
   allowed: 'yes or no',

@@ -13,9 +13,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Log, World } from '#00-introduction/world.js';
 import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
-import { defaultAddress, requestedAddress } from '#26-monitoring/admin/admin-address.js';
+import { adminAddress } from '#26-monitoring/admin/admin-address.js';
 import { type AdminCommand, runCommand } from '#26-monitoring/admin/admin-command.js';
-import { restrictByDefault } from '#26-monitoring/admin/default-access.js';
+import { restrictAccess } from '#26-monitoring/admin/command-access.js';
 import { ensembleCommands, type QuorumPeerView } from '#26-monitoring/admin/ensemble-commands.js';
 import { renderEnsemblePage, SCRIPT, STYLE } from '#26-monitoring/admin/ensemble-page.js';
 import { EnsembleView, type LocalMember } from '#26-monitoring/admin/ensemble-view.js';
@@ -40,6 +40,7 @@ const MAX_CONNECTIONS = 100;
 const MAX_REQUEST_MS = 3_600_000;
 /** One day, as on Apache's server (AD-30). */
 const HSTS_POLICY = 'max-age=86400; includeSubDomains';
+const ADVICE = 'change admin.serverPort or admin.serverAddress, or set admin.enableServer=false';
 
 /** The page may not load external resources or be embedded in a frame. */
 const PAGE_HEADERS = {
@@ -74,10 +75,9 @@ export async function startAdminServer(
   defaultPort: number | null = null,
 ): Promise<AdminServer | null> {
   const { clock, log } = world;
-  const isRequested = config.adminEnableServer ?? config.adminServerPort !== -1;
   // An observer master binds its port only once it follows.
   const unusedPort = defaultPort === peer?.observerMasterPort ? null : defaultPort;
-  const address = isRequested ? requestedAddress(config) : defaultAddress(config, target, unusedPort);
+  const address = adminAddress(config, target, unusedPort);
   if (address === null) return null;
   const { host, port } = address;
   try {
@@ -91,7 +91,7 @@ export async function startAdminServer(
         ...stateCommands(processView, target),
         ...ensembleCommands(target),
         ...snapshotCommands(config, clock, target),
-      ].map((command) => (isRequested ? command : restrictByDefault(command, config.fourLetterWordsWhitelist))),
+      ].map((command) => restrictAccess(command, config.fourLetterWordsWhitelist)),
       view: new EnsembleView(world, target, { words: createFourLetterWords(), clientPort: config.clientPort }),
     });
     await server.listen(port, host);
@@ -102,15 +102,7 @@ export async function startAdminServer(
     return server;
   } catch (error) {
     if (error instanceof KeyStoreError) log.error(`admin server not started: ${error.message}`);
-    else if (!isRequested)
-      log.warn(
-        `admin server not started: cannot listen on port ${port}; set admin.serverPort, or admin.enableServer=false`,
-      );
-    else
-      log.error(
-        `admin server not started: cannot listen on port ${port}; check admin.serverPort and admin.serverAddress`,
-        error,
-      );
+    else log.warn(`admin server not started: cannot listen on port ${port} (${(error as Error).message}); ${ADVICE}`);
     return null;
   }
 }

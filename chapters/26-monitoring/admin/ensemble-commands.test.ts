@@ -1,5 +1,7 @@
 /** Tests the admin server's ensemble commands on a leader, a follower and an observer. */
 import { expect, test } from 'vitest';
+import { generateDigest } from '#03-acl/auth-providers.js';
+import { Perms } from '#06-network-protocol/znode/acls.js';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import {
@@ -38,6 +40,10 @@ async function send({ peer }: SimulatedMember, command: string, method = 'GET'):
 
 test('restore on a follower or observer names the leader', async () => {
   const zoo = await ensemble();
+  const owner = await zoo.settle(zoo.connect('w2', { to: 4 }));
+  const acl = [{ perms: Perms.all, id: { scheme: 'digest', id: generateDigest('root:secret') } }];
+  await zoo.settle(owner.setACL('/', acl));
+  await zoo.simulation.runFor(100);
   for (const id of [1, 4]) {
     expect((await send(zoo.member(id), 'restore', 'POST')).error).toContain('Server 3 is the leader');
   }

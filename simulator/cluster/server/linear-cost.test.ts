@@ -10,7 +10,7 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import type { AdminRequest } from '#26-monitoring/admin/admin-command.js';
-import { restrictByDefault } from '#26-monitoring/admin/default-access.js';
+import { restrictAccess } from '#26-monitoring/admin/command-access.js';
 import { formatWatchesByPath } from '#26-monitoring/four-letter-words/watch-commands.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { createRequest, deleteRequest, setDataRequest } from '#tests/clients/requests.js';
@@ -198,7 +198,7 @@ test("the default admin server's guard keeps no long ACL ID in a plain set", asy
   const acl = [{ perms: 31, id: { scheme: 'digest', id: `${'u'.repeat(17_000)}:x` } }];
   client.send('setACL', { path: '/', acl, version: -1 });
   await settle();
-  const { run } = restrictByDefault({ names: ['snapshot'], method: 'GET', requiresAuth: true, run: () => ({}) }, []);
+  const { run } = restrictAccess({ names: ['snapshot'], method: 'GET', requiresAuth: true, run: () => ({}) }, []);
   const request = { host: '127.0.0.1', identities: acl.map(({ id }) => id) } as unknown as AdminRequest;
   const longKeys = await measure(
     Set.prototype,

@@ -2,7 +2,8 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from 'vitest';
-import { Perms } from '#06-network-protocol/znode/acls.js';
+import { generateDigest } from '#03-acl/auth-providers.js';
+import { CREATOR_ALL_ACL, Perms } from '#06-network-protocol/znode/acls.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { startEnsemble } from '#commands/server/start-ensemble.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
@@ -31,7 +32,7 @@ async function runManualCommands(words: string, dataDir: string, adminPort = '')
   const program = [process.execPath, ...programArguments()].map((part) => `'${part}'`).join(' ');
   const script = TEXT.fenceAfter(words, 'bash')
     .join('\n')
-    .replace(/(?<= )\/(data|backup)\b/g, (_, name: string) => dirs[name] ?? '')
+    .replace(/(?<=[ @])\/(data|backup)\b/g, (_, name: string) => dirs[name] ?? '')
     .replaceAll('localhost:8080', `127.0.0.1:${adminPort}`)
     .replaceAll('npx zoowalk', program);
   const { exitCode, stdout, stderr } = await runProgram('sh', ['-e', '-c', script]);
@@ -75,6 +76,7 @@ async function expectBatchesFrom(connectString: string, first: number): Promise<
 }
 
 const CONFIG = { snapCount: 50 };
+const SUPERUSER = { 'DigestAuthenticationProvider.superDigest': generateDigest('root:secret') };
 
 test('the crontab command keeps five snapshots, and the server recovers from them', async () => {
   const dataDir = join(dir, 'data');
@@ -121,7 +123,7 @@ test("an ensemble restored from one member's backup has every write acknowledged
 
 describeWithPeers([peers.curl], 'a download over HTTP', () => {
   test('keeps the last backup if it is refused, or the server is not serving', async () => {
-    const admin = { 'admin.serverPort': String(await freePort()), 'admin.serverAddress': '127.0.0.1' };
+    const admin = { 'admin.serverPort': String(await freePort()), ...SUPERUSER };
     const download = (): Promise<string> => runManualCommands('Download a snapshot', dir, admin['admin.serverPort']);
     const backup = join(dir, 'backup', 'payout.snapshot');
     mkdirSync(join(dir, 'backup'));
@@ -138,11 +140,28 @@ describeWithPeers([peers.curl], 'a download over HTTP', () => {
     await lone.waitForLog(/admin command snapshot .* status 200: .*not currently serving/);
     expect(readFileSync(backup)).toEqual(saved);
   });
+
+  test('can be loaded into a new ensemble, with its ACLs', async () => {
+    mkdirSync(join(dir, 'backup'));
+    const [oldPort, firstPort] = [await freePort(), await freePort([1])];
+    await using old = await startServer({ quiet: true, config: { 'admin.serverPort': oldPort, ...SUPERUSER } });
+    const owner = await connect(old.connectString, { auth: [{ scheme: 'digest', auth: 'app:secret' }] });
+    await owner.create('/vault', 'pin', { acl: CREATOR_ALL_ACL });
+    await owner.close();
+    await runManualCommands('Download a snapshot', dir, String(oldPort));
+    await using zoo = await startEnsemble(2, { config: { 'admin.serverPort': firstPort, ...SUPERUSER } });
+    const leaderPort = firstPort + (await zoo.leader()).id - 1;
+    expect(await runManualCommands('To restore it', dir, String(leaderPort))).toContain('"error" : null');
+    await zoo.leader();
+    const stranger = await connect(zoo.connectString);
+    await expect(stranger.getData('/vault')).rejects.toThrow('NoAuth');
+    await stranger.close();
+  });
 });
 
 test('an HTTP snapshot taken under concurrent writes has no partial multi and exposes no protected node', async () => {
   const adminPort = await freePort();
-  const config = { 'admin.serverPort': String(adminPort), 'admin.serverAddress': '127.0.0.1', forceSync: 'no' };
+  const config = { 'admin.serverPort': String(adminPort), ...SUPERUSER, forceSync: 'no' };
   await using server = await startZoowalkProcess({ config });
   const command = (name: string, request: RequestInit = {}): Promise<Response> =>
     fetch(`http://127.0.0.1:${adminPort}/commands/${name}`, {

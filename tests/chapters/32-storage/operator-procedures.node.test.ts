@@ -5,6 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { generateDigest } from '#03-acl/auth-providers.js';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
@@ -17,6 +18,7 @@ import { EnsembleUnderTest, GENEROUS_LIMITS, type Implementation } from '#tests/
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const ALL = [1, 2, 3];
+const SUPERUSER = { 'DigestAuthenticationProvider.superDigest': generateDigest('root:secret') };
 /** Expiring a session is a write, and some of these procedures depend on an idle ensemble. */
 const LONG_SESSION = { timeoutMs: 600_000 };
 
@@ -47,6 +49,7 @@ async function operate(settings: Record<string, string> = {}, observers: number[
           'admin.serverPort': String(adminPorts.get(id)),
           'admin.serverAddress': '127.0.0.1',
           'admin.rateLimiterIntervalInMS': '0',
+          ...SUPERUSER,
         }
       : {};
   const command = (id: number, name: string, body?: Uint8Array<ArrayBuffer>) =>
@@ -190,7 +193,7 @@ test.each(['true', 'false'])("a restore continues after the backup's last zxid (
 test('an upload of text is refused from its first bytes, and its sender can still finish', async () => {
   const port = await freePort();
   await using server = await startZoowalkProcess({
-    config: { 'admin.serverPort': String(port), 'admin.serverAddress': '127.0.0.1' },
+    config: { 'admin.serverPort': String(port), ...SUPERUSER },
   });
   const rest = 'text'.repeat(5_000_000);
   const socket = connect(port, '127.0.0.1');

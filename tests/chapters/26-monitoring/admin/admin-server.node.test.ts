@@ -24,6 +24,7 @@ import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js'
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
 const ROOT = 'root:secret';
+const SUPERUSER = { 'DigestAuthenticationProvider.superDigest': generateDigest(ROOT) };
 
 interface AdminResponse {
   readonly status: number;
@@ -56,7 +57,7 @@ async function start(
 ): Promise<{ server: RunningServer; send: SendRequest; port: number }> {
   const port = await freePort();
   const admin = { 'admin.serverPort': port, 'admin.serverAddress': '127.0.0.1', 'admin.rateLimiterIntervalInMS': 0 };
-  const server = await startServer({ quiet: true, config: { ...admin, ...config } });
+  const server = await startServer({ quiet: true, config: { ...admin, ...SUPERUSER, ...config } });
   onTestFinished(() => server.close());
   return { server, send: adminClient(port), port };
 }
@@ -118,11 +119,10 @@ test('restoring a downloaded snapshot replaces all data', async () => {
 });
 
 test('the snapshot command requires ALL permissions on the root node', async () => {
-  const { server, send } = await start();
+  const { server, send } = await start({ 'DigestAuthenticationProvider.superDigest': '' });
   const owner = await client(server);
   const acl = (perms: number) => [{ perms, id: { scheme: 'digest', id: generateDigest(ROOT) } }];
   expect((await send('/commands/snapshot?streaming=false', { user: null })).status).toBe(401);
-  expect((await send('/commands/snapshot?streaming=false', { user: 'some:body' })).status).toBe(200);
   await owner.setACL('/', acl(Perms.all));
   expect((await send('/commands/snapshot', { user: 'some:body' })).status).toBe(403);
   const { status, body, json, headers } = await send('/commands/snap?streaming=false');
@@ -181,7 +181,7 @@ test('an ensemble leader serves snapshots and the status page, and accepts a res
     syncLimit: '9',
   };
   const admin = { 'admin.serverPort': String(port), 'admin.serverAddress': '127.0.0.1' };
-  await using member = await startZoowalkProcess({ myId: 1, config: { ...ensemble, ...admin } });
+  await using member = await startZoowalkProcess({ myId: 1, config: { ...ensemble, ...admin, ...SUPERUSER } });
   // The client can connect only after a leader has been elected.
   await client({ connectString: `127.0.0.1:${member.port}` });
   const send = adminClient(port);
@@ -200,7 +200,7 @@ describeWithPeers([peers.apacheServer], "Apache's servers", () => {
   test('sync a snapshot restored on a Zoowalk leader, and keep it after that leader is gone', async () => {
     const port = await freePort();
     const settings = { 'admin.serverPort': String(port), 'admin.serverAddress': '127.0.0.1', initLimit: '40' };
-    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...settings, syncLimit: '20' });
+    await using zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...settings, ...SUPERUSER, syncLimit: '20' });
     await Promise.all([zoo.startZoowalk(3), zoo.startApache(1)]);
     await zoo.waitUntilServing();
     await zoo.startApache(2);

@@ -3,6 +3,7 @@ import { Buffer } from 'node:buffer';
 import http from 'node:http';
 import https from 'node:https';
 import { expect, onTestFinished, test } from 'vitest';
+import { generateDigest } from '#03-acl/auth-providers.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { startServer } from '#commands/server/start-server.node.js';
@@ -53,7 +54,11 @@ test('admin.forceHttps accepts only HTTPS, and admin.portUnification accepts HTT
   expect((await secure.ask('/commands/ruok', { scheme: 'https' }))[0]).toBe(200);
   await expect(secure.ask('/commands/ruok', { scheme: 'http' })).rejects.toThrow();
 
-  const { server, ask } = await start({ ...KEY_STORE, 'admin.portUnification': true });
+  const { server, ask } = await start({
+    ...KEY_STORE,
+    'admin.portUnification': true,
+    'DigestAuthenticationProvider.superDigest': generateDigest('root:secret'),
+  });
   const client = await connect(server.connectString);
   // Large enough to span several chunks in both directions.
   const data = Buffer.alloc(0x8_0000, 'x');

@@ -20,6 +20,8 @@ import { proves } from '#tests/harness/proves.js';
 import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
 
 const AS_ROOT = { headers: { Authorization: 'digest root:secret' } };
+/** On Zoowalk, only the superuser may back up or restore while the root is open. */
+const SUPERUSER = { 'DigestAuthenticationProvider.superDigest': generateDigest('root:secret') };
 
 /** Each command's name, its aliases and the fields that it adds on a standalone server. */
 const COMMANDS = [
@@ -193,7 +195,7 @@ describeServers('over HTTP', (server) => {
       const port = await freePort();
       await using other = await startServer({
         quiet: true,
-        config: { 'admin.serverPort': port, 'admin.serverAddress': '127.0.0.1' },
+        config: { 'admin.serverPort': port, ...SUPERUSER },
       });
       using first = await openSession(running.port);
       await createNode(first, '/moved');

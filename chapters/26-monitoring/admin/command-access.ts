@@ -1,13 +1,12 @@
 /**
- * Restricts an admin server that runs only because it is on by default. Its operator may not know about the port, so
- * other machines get what probes and monitors need, but no way around the ACLs or the four-letter word whitelist.
- * Apache's server has no such restriction.
+ * Restricts the admin server's commands. Other machines get what probes and monitors need, but no way around the ACLs
+ * or the four-letter word whitelist. Apache's server has no such restriction.
  */
 import type { DataTree } from '#01-data-model/data-tree.js';
 import { PathSet } from '#01-data-model/memory/path-set.js';
 import { CONFIG_PATH } from '#01-data-model/znode/reserved-paths.js';
 import type { Identities } from '#03-acl/access-control.js';
-import { ipIdentity } from '#03-acl/auth-providers.js';
+import { ipIdentity, SUPER_SCHEME } from '#03-acl/auth-providers.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { type AdminCommand, owns } from '#26-monitoring/admin/admin-command.js';
@@ -15,17 +14,20 @@ import { type AdminCommand, owns } from '#26-monitoring/admin/admin-command.js';
 /** These reveal paths, session IDs or the environment, or change the server's state. */
 const SENSITIVE_WORDS = ['cons', 'dump', 'wchc', 'wchp', 'envi', 'crst', 'srst', 'orst', 'stmk'];
 
-const NOT_LOCAL = 'This command is available only from localhost: set admin.enableServer=true to allow other hosts';
-const OPEN_ROOT = 'The ACL of / would let anyone run this command: restrict that ACL, or set admin.enableServer=true';
-const BEYOND_ACLS = new Error('Some ACLs deny this to the caller: change them, or set admin.enableServer=true');
+const SUPERUSER = 'authenticate as the superuser (DigestAuthenticationProvider.superDigest)';
+const OPEN_ROOT = `Anyone has all permissions on /: restrict its ACL and turn off skipACL, or ${SUPERUSER}`;
+const BEYOND_ACLS = new Error(`Some ACLs deny this to the caller: change them, or ${SUPERUSER}`);
 
 /** @param whitelist the four-letter words that anyone can send to the client port */
-export function restrictByDefault(command: AdminCommand, whitelist: readonly string[]): AdminCommand {
+export function restrictAccess(command: AdminCommand, whitelist: readonly string[]): AdminCommand {
   const { names, requiresAuth = false, runWhenNotServing } = command;
   if (requiresAuth) return { ...command, run: withinPermissions(command) };
-  if (whitelist.includes('*') || names.every((name) => !SENSITIVE_WORDS.includes(name) || whitelist.includes(name)))
-    return command;
-  const refusal = { status: 403, error: NOT_LOCAL };
+  if (whitelist.includes('*') || names.some((name) => whitelist.includes(name))) return command;
+  if (names.includes('mntr')) return { ...command, run: withoutNamespaces(command) };
+  const word = names.find((name) => SENSITIVE_WORDS.includes(name));
+  if (word === undefined) return command;
+  const error = `This command is available only from localhost: add ${word} to 4lw.commands.whitelist to allow other hosts`;
+  const refusal = { status: 403, error };
   return {
     ...command,
     run: (server, request) => (request.isLocal ? command.run(server, request) : refusal),
@@ -35,12 +37,23 @@ export function restrictByDefault(command: AdminCommand, whitelist: readonly str
   };
 }
 
+/** The metrics of a namespace are named after a child of the root, whose ACL may hide its children. */
+function withoutNamespaces({ run }: AdminCommand): AdminCommand['run'] {
+  return async (server, request) => {
+    const response = await run(server, request);
+    if (request.isLocal) return response;
+    const fields = Object.entries(response.fields ?? {}).filter(([name]) => !name.endsWith('_per_namespace'));
+    return { ...response, fields: Object.fromEntries(fields) };
+  };
+}
+
 /** Applies to local callers too: a sidecar proxy makes every caller look local. */
 function withinPermissions({ method, run }: AdminCommand): AdminCommand['run'] {
   return async (server, request) => {
-    // An open root authorizes any made-up password. Owning it proves little too, since any client can take it over.
-    if (owns(server, [])) return { status: 403, error: OPEN_ROOT };
     const ids = [ipIdentity(request.host), ...(request.identities ?? [])];
+    const isSuperuser = ids.some(({ scheme }) => scheme === SUPER_SCHEME);
+    // An open root authorizes any made-up password. Owning it proves little too, since any client can take it over.
+    if (!isSuperuser && owns(server, [])) return { status: 403, error: OPEN_ROOT };
     const authorize = (upload?: DataTree): void => {
       if (!(method === 'GET' ? mayReadAll(server, ids) : mayReplaceAll(server, ids, upload))) throw BEYOND_ACLS;
     };

@@ -1,4 +1,4 @@
-/** Tests the admin server that a zoo.cfg without admin keys starts. */
+/** Tests where the admin server listens, and which commands it refuses to whom. */
 import { Buffer } from 'node:buffer';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -11,13 +11,13 @@ import { CONFIG_PATH } from '#01-data-model/znode/reserved-paths.js';
 import { generateDigest } from '#03-acl/auth-providers.js';
 import type { ACL } from '#05-jute/records/data.js';
 import { OPEN_ACL_UNSAFE, Perms, READ_ACL_UNSAFE } from '#06-network-protocol/znode/acls.js';
-import type { ServerConfig } from '#07-standalone-startup/config/server-config.js';
+import { NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
 import type { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { defaultAddress } from '#26-monitoring/admin/admin-address.js';
+import { adminAddress } from '#26-monitoring/admin/admin-address.js';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
 import { deferred } from '#runtime/deferred.js';
 import { freePort } from '#runtime/node/free-port.node.js';
@@ -71,7 +71,7 @@ test('other hosts can probe, but cannot bypass the whitelist or use an open root
   const port = await freePort();
   const { clientPort, lines } = await start(port, { fourLetterWordsWhitelist: ['wchc'] });
   expect(await refusedCommands(port, LOCAL)).toEqual(['snapshot', 'restore']);
-  expect(lines.join('')).toMatch(/WARN +admin command snapshot from 127.0.0.1 failed with status 403: The ACL of \//);
+  expect(lines.join('')).toMatch(/WARN +admin command snapshot from 127.0.0.1 failed with status 403: Anyone has all/);
   expect(await refusedCommands(port, REMOTE)).toEqual(['dump', 'stat_reset', 'snapshot', 'restore']);
 
   using session = await openSession(clientPort);
@@ -80,20 +80,52 @@ test('other hosts can probe, but cannot bypass the whitelist or use an open root
   expect(await refusedCommands(port, REMOTE)).toEqual(['dump', 'stat_reset']);
 });
 
-test('a requested admin server is unrestricted, and a default one only warns if its port is taken', async () => {
+test('setting admin keys lifts no restriction, and a port that is taken causes only a warning', async () => {
   const port = await freePort();
-  await start(port, { adminServerPort: port, adminServerAddress: LOCAL });
-  expect(await refusedCommands(port, REMOTE)).toEqual([]);
-  expect((await start(port)).lines.join('')).toMatch(/WARN +admin server not started/);
+  await start(port, { adminEnableServer: true, adminServerPort: port, adminServerAddress: LOCAL });
+  expect(await refusedCommands(port, REMOTE)).toEqual(['dump', 'watches', 'stat_reset', 'snapshot', 'restore']);
+  expect((await start(port)).lines.join('')).toMatch(/WARN +admin server not started.*EADDRINUSE/);
+});
+
+test.each([false, true])('only the superuser backs up and restores an open root (skipACL: %s)', async (skipAcl) => {
+  const { zk, send } = await startWithJob({ skipAcl });
+  if (!skipAcl) await zk.setACL('/', OPEN_ACL_UNSAFE);
+  const backup = await send('snapshot', SUPER);
+  const refused = [await send('snapshot', JOB), await send('restore', JOB, backup.body)];
+  expect(refused.map(({ status }) => status)).toEqual([403, 403]);
+  expect([backup.status, (await send('restore', SUPER, backup.body)).status]).toEqual([200, 200]);
+});
+
+test.each([
+  [LOCAL, 'srvr', true],
+  [REMOTE, 'srvr', false],
+  [REMOTE, 'mntr', true],
+])('monitor from %s with the whitelist %s names the top-level znodes: %s', async (caller, word, isNamed) => {
+  const { zk, port } = await startWithJob({ fourLetterWordsWhitelist: [word] });
+  await zk.create('/payout');
+  const headers = { 'X-Forwarded-For': caller };
+  const body = await (await fetch(`http://${LOCAL}:${port}/commands/monitor`, { headers })).text();
+  expect([body.includes('znode_count'), body.includes('payout')]).toEqual([true, isNamed]);
+});
+
+test.each<[Partial<ServerConfig>, string]>([
+  [{}, LOCAL],
+  [{ clientPortAddress: '' }, ''],
+  [{ adminServerAddress: '' }, ''],
+  [{ clientPort: NO_PORT, secureClientPort: 2281, secureClientPortAddress: '::1' }, '::1'],
+  [{ clientPort: NO_PORT }, '127.0.0.1'],
+])('with %j, it listens on "%s", whichever key enables it', (settings, host) => {
+  for (const enabling of [{}, { adminEnableServer: true }, { adminServerPort: 8080 }])
+    expect(adminAddress(configWith({ ...settings, ...enabling }), {}, 8080)).toEqual({ host, port: 8080 });
 });
 
 test('it listens on the clients’ interface, unless it is disabled or the ensemble needs the port', async () => {
-  expect(defaultAddress(configWith({}), {}, 8080)).toEqual({ host: LOCAL, port: 8080 });
-  expect(defaultAddress(configWith({ adminServerAddress: '::1' }), {}, 8080)?.host).toBe('::1');
-  expect(defaultAddress(configWith({ adminEnableServer: false }), {}, 8080)).toBeNull();
+  expect(adminAddress(configWith({}), {}, 8080)).toEqual({ host: LOCAL, port: 8080 });
+  expect(adminAddress(configWith({ adminServerAddress: '::1' }), {}, 8080)?.host).toBe('::1');
+  expect(adminAddress(configWith({ adminEnableServer: false }), {}, 8080)).toBeNull();
   await using zoo = await EnsembleUnderTest.plan([1]);
   const peer = { membership: { committed: zoo.verifier } };
-  expect(defaultAddress(configWith({}), peer, zoo.member(1).quorumPort)).toBeNull();
+  expect(adminAddress(configWith({}), peer, zoo.member(1).quorumPort)).toBeNull();
 });
 
 const JOB = 'job:secret';
@@ -146,7 +178,7 @@ describe('the owner of the root', () => {
     const backup = await send('snapshot', SUPER);
     expect((await send('snapshot', JOB)).status).toBe(snapshotStatus);
     const { status, body } = await send('restore', JOB, backup.body);
-    expect([status, body.includes('admin.enableServer=true')]).toEqual([restoreStatus, restoreStatus === 403]);
+    expect([status, body.includes('superDigest')]).toEqual([restoreStatus, restoreStatus === 403]);
     expect((await send('restore', SUPER, backup.body)).status).toBe(200);
   });
 
