@@ -21,4 +21,5 @@ VOLUME /data
 EXPOSE 2181 2888 3888
 # The server runs as PID 1, so it receives the stop signal.
 ENTRYPOINT ["zoowalk"]
-CMD ["server", "-DdataDir=/data", "-DclientPort=2181"]
+# A published port leads to the container's own address, and without a zoo.cfg the server would use only loopback.
+CMD ["server", "-DdataDir=/data", "-DclientPort=2181", "-DclientPortAddress=0.0.0.0"]

@@ -60,7 +60,7 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
     'tests/chapters/32-storage/operator-procedures.node.test.ts',
     'tests/chapters/commands/{main,shell/cli-command,shell/max-buffer}.node.test.ts',
     'tests/chapters/commands/files/{bounded-memory,running-server}.node.test.ts',
-    'tests/chapters/commands/server/{data-dir-lock,npm-parent,purge-command,start-ensemble,start-server}.node.test.ts',
+    'tests/chapters/commands/server/{data-dir-lock,loopback,npm-parent,purge-command,start-ensemble,start-server}.node.test.ts',
     'tests/chapters/commands/server/{ensemble/ensemble-command,test-mode/other-languages,test-mode/test-mode}.node.test.ts',
   ],
   'key stores, logins and secured ensembles': [

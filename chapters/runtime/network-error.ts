@@ -42,6 +42,9 @@ export function networkError(code: string, context: string, fallback = 'network 
   return new NetworkError(code, `${context}: ${ERROR_MESSAGES[code] ?? fallback} (${code})`);
 }
 
+/** As an address to listen on, it stands for both 127.0.0.1 and ::1. */
+export const LOCALHOST = 'localhost';
+
 /** Whether `host` is a wildcard address, which a server can bind but other machines cannot connect to. */
 export function isWildcard(host: string): boolean {
   return host.includes(':') ? /^[0:]+$/.test(host) : /^(?:0(?:\.0){0,3})?$/.test(host);

@@ -55,6 +55,7 @@ export function decodeConfigFile(bytes: Buffer): string {
 export interface ConfigEntries {
   /** The configuration's name in error messages. */
   readonly name: string;
+  readonly hasFile: boolean;
   /** Entries from the file. */
   readonly lines: ReadonlyMap<string, ConfigEntry>;
   /** Entries from properties. */
@@ -74,7 +75,7 @@ export function readConfigEntries(sources: ConfigSources): ConfigEntries {
     ...toPropertyEntries(sources.properties ?? {}, sources.propertyLabel ?? ((name) => `-D${name}`)),
   ]);
   const name = sources.file?.name ?? 'the configuration';
-  return { name, lines, options, all: new Map([...lines, ...options]), jvmFlags };
+  return { name, hasFile: sources.file !== undefined, lines, options, all: new Map([...lines, ...options]), jvmFlags };
 }
 
 /** The result of parsing entries against a table of settings. */

@@ -9,7 +9,8 @@ const WIDTH = 80;
 const INTRODUCTION = `Each key is shown with its default. Set it in zoo.cfg (snapCount=1000) or on the
 command line (-DsnapCount=1000), which overrides the file. As in Apache
 ZooKeeper, -Dzookeeper.snapCount=1000 also works, but the file overrides it.
-Keys shown with -D can only be set on the command line.
+Keys shown with -D can only be set on the command line. Without a zoo.cfg,
+the addresses default to localhost instead of 0.0.0.0.
 `;
 
 /** @param ensembleSettings listed after the settings common to all servers */

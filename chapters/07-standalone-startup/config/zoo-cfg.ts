@@ -25,7 +25,7 @@ import {
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
 import { rejectUnsupportedProtections } from '#07-standalone-startup/config/unsupported-protections.js';
 import { type KnownSettings, unusedKeyWarnings } from '#07-standalone-startup/config/unused-keys.js';
-import { isWildcard } from '#runtime/network-error.js';
+import { isWildcard, LOCALHOST } from '#runtime/network-error.js';
 
 export interface ParsedServerConfig {
   readonly config: ServerConfig;
@@ -53,6 +53,13 @@ const STANDALONE_CONTEXT: ConfigContext = {
   isMember: false,
 };
 
+/** Only a zoo.cfg has Apache's default of all interfaces. The admin server follows the client port. */
+const LOOPBACK_DEFAULTS = {
+  clientPortAddress: LOCALHOST,
+  secureClientPortAddress: LOCALHOST,
+  metricsHttpHost: LOCALHOST,
+};
+
 /** @throws {ConfigError} with a one-line message that gives the location, the problem and the valid values */
 export function readServerConfig(
   entries: ConfigEntries,
@@ -69,7 +76,7 @@ export function readServerConfig(
   const isVoteOnly = isMember && values.clientPortAddress === undefined;
   if (isVoteOnly || (values.secureClientPort ?? NO_PORT) !== NO_PORT) values.clientPort ??= NO_PORT;
   checkRequiredSettings(values, entries.name);
-  const resolved = withDefaults(values as PartialServerConfig);
+  const resolved = withDefaults({ ...(!entries.hasFile && LOOPBACK_DEFAULTS), ...(values as PartialServerConfig) });
   const providers = readAuthProviderConfig(entries);
   const sasl = providers.hasSasl ? [saslProvider(resolved.saslAnyUserName)] : [];
   // A custom module may implement a scheme of that name.

@@ -7,6 +7,7 @@ import type net from 'node:net';
 import type { Log } from '#00-introduction/world.js';
 import { heapLimitBytes } from '#runtime/node/heap-limit.node.js';
 import { REAL_CLOCK } from '#runtime/node/real-clock.node.js';
+import { bindServer } from '#runtime/node/real-network.node.js';
 
 export interface HttpLimits {
   readonly log: Log;
@@ -31,10 +32,12 @@ const MAX_UNREAD_BYTES = heapLimitBytes() / 16;
 
 export class HttpListener {
   private readonly http: http.Server;
+  private readonly log: Log;
   private readonly sockets = new Set<net.Socket>();
   /** The admitted connections, least recently served first, each with the number of its requests that are waiting. */
   private readonly waiting = new Map<net.Socket, number>();
   private nextTurn = Promise.resolve();
+  private unbind = (): void => {};
 
   /** Without an `acceptor`, every connection is served as plain HTTP. An acceptor limits the sockets that it holds. */
   constructor(
@@ -42,6 +45,7 @@ export class HttpListener {
     { log, maxConnections, idleTimeoutMs, requestTimeoutMs, isBusy }: HttpLimits,
     acceptor: SocketAcceptor | null = null,
   ) {
+    this.log = log;
     // A client such as `nc` closes its side after the request. By default, Node.js would drop a reply that is not ready.
     this.http = Object.assign(http.createServer(), { httpAllowHalfOpen: true });
     const [serve] = this.http.listeners('connection') as [(socket: net.Socket) => void];
@@ -56,7 +60,7 @@ export class HttpListener {
       this.sockets.add(socket);
       socket.once('close', () => this.sockets.delete(socket));
     });
-    this.http.on('request', (_request, response) => void this.serveInTurn(handler, response, log));
+    this.http.on('request', (_request, response) => void this.serveInTurn(handler, response));
     this.http.on('checkExpectation', (_request, response) => response.writeHead(417, { Connection: 'close' }).end());
     if (requestTimeoutMs !== undefined) this.http.requestTimeout = requestTimeoutMs;
     this.http.setTimeout(idleTimeoutMs, (socket) => {
@@ -65,24 +69,16 @@ export class HttpListener {
   }
 
   /** An empty `host` listens on all interfaces. */
-  listen(port: number, host: string): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.http.once('error', reject);
-      this.http.listen(host === '' ? { port } : { port, host }, () => {
-        this.http.off('error', reject);
-        // A failed accept, such as EMFILE, must not crash the process that serves ZooKeeper clients.
-        this.http.on('error', () => {});
-        resolve();
-      });
-    });
+  async listen(port: number, host: string): Promise<void> {
+    this.unbind = await bindServer(this.http, { host, port }, this.log);
+    // A failed accept, such as EMFILE, must not crash the process that serves ZooKeeper clients.
+    this.http.on('error', () => {});
   }
 
-  close(): Promise<void> {
-    return new Promise((resolve) => {
-      this.http.close(() => resolve());
-      // This includes sockets that are still in the acceptor.
-      for (const socket of this.sockets) socket.destroy();
-    });
+  async close(): Promise<void> {
+    this.unbind();
+    // This includes sockets that are still in the acceptor.
+    for (const socket of this.sockets) socket.destroy();
   }
 
   /** One read can hold thousands of requests, and Node's parser would create them all. `_paused` is its back-pressure. */
@@ -98,7 +94,7 @@ export class HttpListener {
     });
   }
 
-  private async serveInTurn(handler: http.RequestListener, response: http.ServerResponse, log: Log): Promise<void> {
+  private async serveInTurn(handler: http.RequestListener, response: http.ServerResponse): Promise<void> {
     const { socket } = response.req;
     this.waiting.set(socket, (this.waiting.get(socket) ?? 0) + 1);
     // A response gets the socket once the previous reply has been sent.
@@ -111,7 +107,7 @@ export class HttpListener {
     // The largest reply does not count, so that a single one of any size can be read slowly.
     const [largest, ...others] = [...this.waiting.keys()].sort((a, b) => b.writableLength - a.writableLength);
     if (others.reduce((sum, { writableLength }) => sum + writableLength, 0) > MAX_UNREAD_BYTES) {
-      log.warn(`closing the HTTP connection from ${largest?.remoteAddress}: unread replies take too much memory`);
+      this.log.warn(`closing the HTTP connection from ${largest?.remoteAddress}: unread replies take too much memory`);
       largest?.destroy();
     }
     const count = this.waiting.get(socket) ?? 1;

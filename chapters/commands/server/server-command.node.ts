@@ -38,7 +38,7 @@ import { honorNohup, waitForShutdownSignal } from '#commands/server/shutdown-sig
 import { launchServer } from '#commands/server/start-server.node.js';
 import { formatTestModeHelp, runTestMode, TEST_OPTION_HELP } from '#commands/server/test-mode/test-mode.node.js';
 import { tuneV8 } from '#commands/server/tune-v8.node.js';
-import { formatAddress, isWildcard } from '#runtime/network-error.js';
+import { formatAddress, isWildcard, LOCALHOST } from '#runtime/network-error.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { LOG_FORMATS, type LogFormat, RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
@@ -67,7 +67,7 @@ export function serverCommand(exit: (code: number) => void): Command {
   return new Command('server')
     .summary('run a server')
     .description(
-      `Runs a server until it receives SIGINT or SIGTERM. On SIGQUIT, it logs a diagnostic report.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} and stores its data in ./${DEFAULT_DATA_DIR}.\n\nExcept with --test, it also reads -D system properties from SERVER_JVMFLAGS, JVMFLAGS and KAFKA_OPTS, and from java.env next to zoo.cfg, which it runs in bash.`,
+      `Runs a server until it receives SIGINT or SIGTERM. On SIGQUIT, it logs a diagnostic report.\n\nWithout a zoo.cfg, it listens on port ${DEFAULT_PORT} of localhost and stores its data in ./${DEFAULT_DATA_DIR}.\n\nExcept with --test, it also reads -D system properties from SERVER_JVMFLAGS, JVMFLAGS and KAFKA_OPTS, and from java.env next to zoo.cfg, which it runs in bash.`,
     )
     .argument('[zoo.cfg]', 'configuration file, in Apache ZooKeeper format')
     .addOption(propertyOption('set a configuration key (repeatable)'))
@@ -211,12 +211,21 @@ async function loadConfiguration(
   );
   const sources =
     path === undefined
-      ? { jvmProperties, properties: { clientPort: DEFAULT_PORT, dataDir: DEFAULT_DATA_DIR, ...properties } }
+      ? { jvmProperties, properties: withLocalDefaults(properties) }
       : { jvmProperties, properties, file: readConfigFile(world, path) };
   const authProviders = await loadAuthSchemes(sources, world);
   const configuration = readConfiguration(sources, { disk: world.disk, absolutePath, authProviders });
   for (const warning of configuration.warnings) world.log.warn(warning);
   return configuration;
+}
+
+/** The properties of a server without a zoo.cfg. A bare client port in a server line would mean all interfaces. */
+function withLocalDefaults(properties: Properties): Properties {
+  const local = Object.entries(properties).map(([key, value]) => {
+    const needsHost = key.startsWith('server.') && properties.clientPortAddress === undefined;
+    return [key, needsHost ? value.replace(/;\s*(?=\d+\s*$)/, `;${LOCALHOST}:`) : value];
+  });
+  return { clientPort: DEFAULT_PORT, dataDir: DEFAULT_DATA_DIR, ...Object.fromEntries(local) };
 }
 
 /** @throws {ConfigError} if the file cannot be read */

@@ -10,13 +10,14 @@
 
 import { type ConfigValue, checkOptions, toConfigProperties } from '#07-standalone-startup/config/embedded-config.js';
 import type { MemberCommand } from '#08-cluster-startup/status/member-status.js';
-import { allocatePorts, createEnsembleLayout, HOST } from '#commands/server/ensemble/ensemble-layout.node.js';
+import { allocatePorts, createEnsembleLayout } from '#commands/server/ensemble/ensemble-layout.node.js';
 import { memberState } from '#commands/server/ensemble/ensemble-table.js';
 import { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';
 import type { LocalMember } from '#commands/server/ensemble/local-member.node.js';
 import { expireSession, type SessionOwner } from '#commands/server/expire-session.node.js';
 import type { EnsembleStatus } from '#commands/server/status.js';
 import { withCallerStack } from '#runtime/caller-stack.js';
+import { formatAddress } from '#runtime/network-error.js';
 import { markServerClosed, markServerStarted } from '#runtime/node/closed-servers.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { restoreNextTick } from '#runtime/node/real-timers.node.js';
@@ -30,8 +31,8 @@ export interface StartEnsembleOptions {
    */
   readonly dataDir?: string;
   /**
-   * zoo.cfg keys for all members. `admin.serverPort` and `metricsProvider.httpPort` apply to the first member, and the
-   * others use the following ports.
+   * zoo.cfg keys for all members. `secureClientPort`, `admin.serverPort` and `metricsProvider.httpPort` apply to the
+   * first member, and the others use the following ports.
    */
   readonly config?: Readonly<Record<string, ConfigValue>>;
 }
@@ -125,7 +126,7 @@ export async function launchEnsemble(
   const ensemble = new LocalEnsemble(layouts, onLog);
   const members = ensemble.members.map(toRunningMember);
   const leader = async (): Promise<RunningMember> => members[(await ensemble.leader()).layout.id - 1] as RunningMember;
-  const addresses = layouts.map(({ clientPort }) => ({ host: HOST, port: clientPort }));
+  const addresses = layouts.map(({ clientHost, clientPort }) => ({ host: clientHost, port: clientPort }));
   addresses.forEach(markServerStarted);
   const close = async (): Promise<void> => {
     addresses.forEach(markServerClosed);
@@ -167,11 +168,11 @@ async function readStatus({ members }: LocalEnsemble): Promise<EnsembleStatus> {
 }
 
 function toRunningMember(member: LocalMember): RunningMember {
-  const { id, clientPort } = member.layout;
+  const { id, clientHost, clientPort } = member.layout;
   const send = async (command: MemberCommand): Promise<void> => void (await member.sendCommand(command));
   return {
     id,
-    connectString: `${HOST}:${clientPort}`,
+    connectString: formatAddress({ host: clientHost, port: clientPort }),
     get pid() {
       return member.pid;
     },

@@ -20,7 +20,7 @@ import { EmbeddedServer } from '#commands/server/embedded-server.node.js';
 import { expireSession, type SessionOwner } from '#commands/server/expire-session.node.js';
 import type { ServerStatus } from '#commands/server/status.js';
 import { withCallerStack } from '#runtime/caller-stack.js';
-import { formatAddress } from '#runtime/network-error.js';
+import { formatAddress, LOCALHOST } from '#runtime/network-error.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { restoreNextTick } from '#runtime/node/real-timers.node.js';
@@ -40,7 +40,7 @@ import { SILENT_LOG } from '#runtime/silent-log.js';
 export interface StartServerOptions {
   /** The client port. Default: any free port. */
   readonly port?: number;
-  /** The address to listen on. Default: 127.0.0.1, so that no other machine can connect. */
+  /** The address of the client port and the admin server. Default: localhost, so that no other machine can connect. */
   readonly host?: string;
   /**
    * The data directory, which is kept after `close`. Default: a temporary directory that `close` removes, with fsync
@@ -119,7 +119,7 @@ export interface RunningServer {
 
 /**
  * Starts a ZooKeeper server in this process and waits until it is serving clients. By default it listens on a free port
- * of 127.0.0.1 and uses a temporary data directory.
+ * of localhost and uses a temporary data directory.
  * @param options the address, the data directory and zoo.cfg keys
  * @example
  * ```ts
@@ -199,7 +199,7 @@ function toProperties(
 ): Record<string, string> {
   return {
     clientPort: '0',
-    clientPortAddress: '127.0.0.1',
+    clientPortAddress: LOCALHOST,
     // Temporary data does not need to survive a power loss.
     ...(isTemporary ? { forceSync: 'no' } : {}),
     ...config,

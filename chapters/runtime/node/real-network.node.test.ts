@@ -403,6 +403,45 @@ describe('listening', () => {
     listening.mockRestore();
   });
 
+  test.runIf(hasIpv6)('on localhost accepts both loopback addresses, and needs and releases both', async () => {
+    const remotes: string[] = [];
+    const listener = await listen((connection) => {
+      remotes.push(connection.remote.host);
+      connection.destroy();
+    }, 'localhost');
+    const { port } = listener.address;
+    for (const host of ['127.0.0.1', '::1']) {
+      const recorder = new Recorder();
+      network.connect({ host, port }, recorder);
+      await recorder.waitFor('closed');
+    }
+    expect(remotes).toEqual(['127.0.0.1', '::1']);
+    await listener.close();
+    listeners.push(await network.listen({ host: '::1', port }, () => {}));
+    await expect(network.listen({ host: 'localhost', port }, () => {})).rejects.toMatchObject({ code: 'EADDRINUSE' });
+    listeners.push(await network.listen({ host: '127.0.0.1', port }, () => {}));
+  });
+
+  test.each([
+    ['the machine has no IPv6', 'EADDRNOTAVAIL'],
+    ['the first free port is taken on ::1', 'EADDRINUSE'],
+  ])('on localhost starts although %s', async (_description, code) => {
+    const original = net.Server.prototype.listen;
+    using _listening = vi
+      .spyOn(net.Server.prototype, 'listen')
+      .mockImplementationOnce(original)
+      .mockImplementationOnce(function (this: net.Server) {
+        queueMicrotask(() => this.emit('error', Object.assign(new Error(code), { code })));
+        return this;
+      });
+    const accept = vi.fn((connection: Connection) => connection.destroy());
+    const listener = await listen(accept, 'localhost');
+    const recorder = new Recorder();
+    network.connect(listener.address, recorder);
+    await recorder.waitFor('closed');
+    expect(accept).toHaveBeenCalledOnce();
+  });
+
   test('on all addresses reports an IPv4 peer as IPv4, and accepts IPv6 if it is available', async () => {
     const remotes: string[] = [];
     const listener = await listen((connection) => {

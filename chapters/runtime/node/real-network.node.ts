@@ -7,6 +7,7 @@
 
 import type { Buffer } from 'node:buffer';
 import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
 import net from 'node:net';
 import { invariant } from '#00-introduction/invariant.js';
 import {
@@ -21,7 +22,7 @@ import {
 } from '#00-introduction/world.js';
 import type { Resolution } from '#runtime/dns/host-resolver.js';
 import { systemResolver } from '#runtime/dns/system-resolver.node.js';
-import { formatAddress, networkError } from '#runtime/network-error.js';
+import { formatAddress, LOCALHOST, networkError } from '#runtime/network-error.js';
 import { NO_BYTES } from '#runtime/no-bytes.js';
 import { REAL_CLOCK } from '#runtime/node/real-clock.node.js';
 
@@ -40,21 +41,13 @@ export class RealNetwork implements Network {
   }
 
   async listen(address: Address, accept: (connection: Connection) => void, backlog?: number): Promise<Listener> {
-    const toListenError = (error: Error): NetworkError =>
-      toNetworkError(`cannot listen on ${formatAddress(address)}`, error);
-    const host = await resolveBindAddress(address.host, this.log).catch((error: Error) =>
-      Promise.reject(toListenError(error)),
-    );
     const server = net.createServer({ noDelay: true }, this.createAcceptor(accept));
-    return new Promise((resolve, reject) => {
-      server.once('error', (error) => reject(toListenError(error)));
-      server.once('listening', () => {
-        server.removeAllListeners('error');
-        server.on('error', (error) => this.log.warn(`cannot accept a connection on ${formatAddress(address)}`, error));
-        resolve(new RealListener(server));
-      });
-      server.listen({ port: address.port, ...(host !== '' && { host }), ...(backlog !== undefined && { backlog }) });
-    });
+    const close = await bindServer(server, address, this.log, backlog).catch((error: Error) =>
+      Promise.reject(toNetworkError(`cannot listen on ${formatAddress(address)}`, error)),
+    );
+    server.on('error', (error) => this.log.warn(`cannot accept a connection on ${formatAddress(address)}`, error));
+    const bound = server.address() as net.AddressInfo;
+    return { address: { host: normalizeHost(bound.address), port: bound.port }, close: async () => close() };
   }
 
   connect(address: Address, handler: ConnectionHandler): Connection {
@@ -100,10 +93,42 @@ export class RealNetwork implements Network {
 }
 
 /**
- * Picks the single address to bind. Names such as `localhost` have both an IPv4 and an IPv6 address. IPv4 is preferred
- * because Java binds and connects only to that one.
+ * Makes a server listen. For `localhost`, it also gets the connections to ::1, because Java's client picks one of a
+ * name's addresses at random, and fails its first requests if that one refuses.
+ * @returns a function that releases the port at once, and leaves the connections open
  */
+export async function bindServer(
+  server: net.Server,
+  address: Address,
+  log: Log,
+  backlog?: number,
+): Promise<() => void> {
+  const listen = (each: net.Server, host: string, port: number): Promise<unknown> =>
+    once(each.listen({ port, ...(host !== '' && { host }), ...(backlog !== undefined && { backlog }) }), 'listening');
+  await listen(server, await resolveBindAddress(address.host, log), address.port);
+  if (address.host !== LOCALHOST) return () => void server.close();
+  const { allowHalfOpen } = server as net.ServerOpts;
+  const ipv6 = net.createServer({ noDelay: true, allowHalfOpen }, (socket) => server.emit('connection', socket));
+  try {
+    await listen(ipv6, '::1', (server.address() as net.AddressInfo).port);
+    ipv6.on('error', (error) => server.emit('error', error));
+  } catch (error) {
+    // Some clients would reach the other program. Any other error means that the machine has no IPv6.
+    if ((error as NodeJS.ErrnoException).code === 'EADDRINUSE') {
+      server.close();
+      if (address.port === 0) return bindServer(server, address, log, backlog);
+      throw error;
+    }
+  }
+  return () => {
+    ipv6.close();
+    server.close();
+  };
+}
+
+/** Picks the address to bind. IPv4 is preferred, because Java's servers bind and connect only to that one. */
 async function resolveBindAddress(host: string, log: Log): Promise<string> {
+  if (host === LOCALHOST) return '127.0.0.1';
   if (host === '' || net.isIP(host)) return host;
   const { addresses } = await systemResolver.resolve(host, log);
   return (addresses.find(({ family }) => family === 4) ?? addresses[0])?.address ?? host;
@@ -143,23 +168,6 @@ export function acceptSocket(
   connection.markOpen(certificate);
   accept(connection);
   invariant('accepted-connection-has-a-handler', connection.hasHandler || socket.destroyed);
-}
-
-class RealListener implements Listener {
-  readonly address: Address;
-  private readonly server: net.Server;
-
-  constructor(server: net.Server) {
-    const bound = server.address() as net.AddressInfo;
-    this.address = { host: normalizeHost(bound.address), port: bound.port };
-    this.server = server;
-  }
-
-  close(): Promise<void> {
-    // The port is released immediately. Node's close callback would wait for every connection to close.
-    this.server.close();
-    return Promise.resolve();
-  }
 }
 
 class RealConnection implements Connection {

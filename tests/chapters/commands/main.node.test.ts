@@ -54,7 +54,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
   test('without a zoo.cfg, uses ./zoowalk-data, prints a banner and stops on SIGTERM', async () => {
     const { child, port, banner, exitCode } = await startZoowalk('-DclientPort=0', '-D', '4lw.commands.whitelist=ruok');
     expect(banner).toContain(`Data: ${diskPath(dir, 'zoowalk-data')}\n`);
-    expect(banner).toContain(`Try:  npx${NPM_SUFFIX} zoowalk cli -server localhost:${port}\n`);
+    expect(banner).toContain(`Try:  npx${NPM_SUFFIX} zoowalk cli -server 127.0.0.1:${port}\n`);
     expect(banner.split('\n').filter((line) => line.length > 80 && !line.startsWith('Data:'))).toEqual([]);
     expect(await sendFourLetterWord(port, 'ruok')).toBe('imok');
     expect(readFileSync(join(dir, 'zoowalk-data/.gitignore'), 'utf8')).toBe('*\n');

@@ -6,13 +6,14 @@ import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { reportOnSignal } from '#commands/server/diagnostic-signal.node.js';
 import { runEnsembleConsole } from '#commands/server/ensemble/ensemble-console.node.js';
-import { allocatePorts, createEnsembleLayout, HOST } from '#commands/server/ensemble/ensemble-layout.node.js';
+import { allocatePorts, createEnsembleLayout } from '#commands/server/ensemble/ensemble-layout.node.js';
 import { LocalEnsemble } from '#commands/server/ensemble/local-ensemble.node.js';
 import { waitForNpmExit } from '#commands/server/npm-parent.node.js';
 import { type Properties, propertyOption } from '#commands/server/property-option.node.js';
 import { waitForShutdownSignal } from '#commands/server/shutdown-signal.node.js';
 import { launchEnsemble } from '#commands/server/start-ensemble.node.js';
 import { formatTestModeHelp, runTestMode, TEST_OPTION_HELP } from '#commands/server/test-mode/test-mode.node.js';
+import { formatAddress } from '#runtime/network-error.js';
 import { integerBetween } from '#runtime/node/option-parsers.node.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
@@ -88,8 +89,9 @@ async function runEnsemble(count: number, { port, data, observers, D: config = {
   }
   try {
     await ensemble.start();
-    const servers = ports.map(({ client }) => `${HOST}:${client}`).join(',');
-    const adminUrl = `http://${HOST}:${config['admin.serverPort'] ?? ports[0]?.admin}/`;
+    const host = ensemble.members[0]?.layout.clientHost ?? '';
+    const servers = ports.map(({ client }) => formatAddress({ host, port: client })).join(',');
+    const adminUrl = `http://${formatAddress({ host, port: Number(config['admin.serverPort'] ?? ports[0]?.admin) })}/`;
     process.stdout.write(
       `Data: ${dir}\nLogs: ${join(dir, 'N', 'server.log')}\nPage: ${adminUrl}\nTry:  npx${NPM_SUFFIX} zoowalk cli -server ${servers}\n`,
     );

@@ -10,9 +10,11 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { formatProperties } from '#07-standalone-startup/config/properties-writer.js';
+import { localAddress } from '#07-standalone-startup/config/value-types.js';
+import { formatAddress, LOCALHOST } from '#runtime/network-error.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 
-export const HOST = '127.0.0.1';
+const HOST = '127.0.0.1';
 
 export interface MemberPorts {
   readonly client: number;
@@ -24,6 +26,8 @@ export interface MemberPorts {
 
 export interface MemberLayout {
   readonly id: number;
+  /** The address at which local clients can reach the member. */
+  readonly clientHost: string;
   readonly clientPort: number;
   readonly configFile: string;
   readonly dataDir: string;
@@ -33,7 +37,7 @@ export interface MemberLayout {
 /** Short enough to watch a failover, and long enough for a slow machine. */
 const TIMING_DEFAULTS = { tickTime: '1000', initLimit: '20', syncLimit: '10', maxSessionTimeout: '40000' };
 
-const DEFAULT_METRICS_PORT = '7000';
+const DEFAULT_METRICS_PORT = 7000;
 
 /** Offsets from the client port that give the conventional 2181, 2888 and 3888, and 4888 for the admin server. */
 const PORT_OFFSETS = { client: 0, quorum: 707, election: 1707, admin: 2707 };
@@ -75,9 +79,14 @@ export function createEnsembleLayout(
       `${dir} holds the data of a ${existingCount}-member ensemble and cannot be used for ${ports.length}; start ${existingCount} members or choose a different directory`,
     );
   }
+  const host = (localAddress.parse(config.clientPortAddress ?? '') ?? LOCALHOST) || '0.0.0.0';
+  const clientHost = [LOCALHOST, '0.0.0.0'].includes(host) ? HOST : host;
   const servers = ports.map(({ quorum, election, client }, index) => {
     const role = observerIds.includes(index + 1) ? ':observer' : '';
-    return [`server.${index + 1}`, `${HOST}:${quorum}:${election}${role};${HOST}:${client}`] as const;
+    return [
+      `server.${index + 1}`,
+      `${HOST}:${quorum}:${election}${role};${formatAddress({ host, port: client })}`,
+    ] as const;
   });
   return ports.map(({ client: clientPort, admin }, index) => {
     const id = index + 1;
@@ -90,35 +99,34 @@ export function createEnsembleLayout(
     const lines = {
       ...TIMING_DEFAULTS,
       '4lw.commands.whitelist': '*',
-      ...(admin === undefined
-        ? { 'admin.enableServer': String('admin.serverPort' in config) }
-        : { 'admin.serverPort': String(admin), 'admin.serverAddress': HOST }),
+      'admin.enableServer': String(admin !== undefined || 'admin.serverPort' in config),
+      'admin.serverAddress': host,
+      ...(admin !== undefined && { 'admin.serverPort': String(admin) }),
+      ...(config.secureClientPort && { secureClientPortAddress: LOCALHOST }),
+      ...(config['metricsProvider.className'] && {
+        'metricsProvider.httpHost': LOCALHOST,
+        'metricsProvider.httpPort': String(DEFAULT_METRICS_PORT + index),
+      }),
       ...config,
-      ...httpAddresses(config, index),
-      clientPortAddress: HOST,
+      ...consecutivePorts(config, index),
+      clientPortAddress: host,
       clientPort: String(clientPort),
       dataDir,
       ...(config.dataLogDir && { dataLogDir: join(config.dataLogDir, String(id)) }),
       ...Object.fromEntries(servers),
     };
-    mkdirSync(dataDir, { recursive: true });
+    mkdirSync(dataDir, { recursive: true, mode: 0o700 });
     writeFileSync(join(dataDir, 'myid'), `${id}\n`);
     writeFileSync(configFile, formatProperties(lines));
-    return { id, clientPort, configFile, dataDir, logFile };
+    return { id, clientHost, clientPort, configFile, dataDir, logFile };
   });
 }
 
-/** The members share a machine, so the first gets each configured HTTP port and the others get the following ports. */
-function httpAddresses(config: Readonly<Record<string, string>>, index: number): Record<string, string> {
-  const address = (hostKey: string, portKey: string, basePort: string): Record<string, string> => ({
-    [hostKey]: config[hostKey] ?? HOST,
-    // Pass through 0, which means any port, and invalid values, which the member will reject.
-    [portKey]: Number(basePort) > 0 ? String(Number(basePort) + index) : basePort,
-  });
-  const { 'admin.serverPort': admin, 'metricsProvider.httpPort': metrics = DEFAULT_METRICS_PORT } = config;
-  return {
-    ...(admin && address('admin.serverAddress', 'admin.serverPort', admin)),
-    ...(config['metricsProvider.className'] &&
-      address('metricsProvider.httpHost', 'metricsProvider.httpPort', metrics)),
-  };
+/** The members share a machine, so the first gets each configured port and the others get the following ports. */
+function consecutivePorts(config: Readonly<Record<string, string>>, index: number): Record<string, string> {
+  // Leave 0, which means any port, and invalid values, which the member will reject.
+  const keys = ['secureClientPort', 'admin.serverPort', 'metricsProvider.httpPort'].filter(
+    (key) => Number(config[key]) > 0,
+  );
+  return Object.fromEntries(keys.map((key) => [key, String(Number(config[key]) + index)]));
 }

@@ -213,7 +213,7 @@ test('a port in use is reported, and no files are left', async () => {
   const before = readdirSync(dir);
   const starting = startServer({ port: server.port, quiet: true });
   await expect(starting).rejects.toThrow(NetworkError);
-  await expect(starting).rejects.toThrow(`127.0.0.1:${server.port}: address already in use`);
+  await expect(starting).rejects.toThrow(`localhost:${server.port}: address already in use`);
   expect(readdirSync(dir)).toEqual(before);
 });
 

@@ -109,7 +109,7 @@ test('reports a port in use and an invalid count', async () => {
   const second = await runProgram(process.execPath, [BUNDLE, 'ensemble', '--port', String(port)], {
     cwd: createWorkDir(),
   });
-  expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/127.0.0.1:\d+: address already in use/) });
+  expect(second).toMatchObject({ exitCode: 1, stderr: expect.stringMatching(/localhost:\d+: address already in use/) });
   expect(second.stderr).toContain('If a port is already in use, choose a different range with --port.');
   const wrong = await runProgram(process.execPath, [BUNDLE, 'ensemble', 'three']);
   expect(wrong).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('Expected an integer from 2 to 9.') });
