@@ -8,8 +8,8 @@
  * zoo.cfg key (`snapCount`). As in Apache, zoo.cfg overrides a system property. A property named after a key overrides
  * zoo.cfg. The JVM flags in the environment set only system properties, and have the lowest precedence.
  *
- * If Apache's server tolerates an invalid value, we use the same fallback and warn. Properties named after a key exist
- * only in Zoowalk, so an invalid value there is always an error.
+ * If Apache's server tolerates an invalid value, we use the same fallback and warn, unless it turns off a protection.
+ * Properties named after a key exist only in Zoowalk, so an invalid value there is always an error.
  */
 
 import type { Buffer } from 'node:buffer';

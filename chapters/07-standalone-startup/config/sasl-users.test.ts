@@ -103,7 +103,7 @@ describe('the server warns', () => {
     ],
     [
       'about requireClientAuthScheme, and suggests the key that works',
-      `${PROVIDER}requireClientAuthScheme=sasl\n`,
+      `${PROVIDER}requireClientAuthScheme=sasl\nsessionRequireClientSASLAuth=false\n`,
       WITH_FILE,
       'zoo.cfg, line 4: requireClientAuthScheme has no effect: set sessionRequireClientSASLAuth=true to reject clients',
     ],

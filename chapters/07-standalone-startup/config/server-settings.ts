@@ -31,6 +31,7 @@ import {
   localAddress,
   nonEmptyText,
   orUnset,
+  securitySwitch,
   singletonList,
   trueOrFalse,
   yesOrNo,
@@ -476,14 +477,14 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
   ),
   sessionRequireClientSaslAuth: keyOrProperty(
     'sessionRequireClientSASLAuth',
-    trueOrFalse,
+    securitySwitch,
     'false',
     'Whether to reject all requests from clients that have not authenticated with SASL.',
   ),
   enforceAuthEnabled: {
     ...keyOrProperty(
       'enforce.auth.enabled',
-      trueOrFalse,
+      securitySwitch,
       'false',
       'Whether to reject all requests from clients that have not authenticated with one of enforce.auth.schemes.',
     ),
@@ -506,7 +507,7 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
   ),
   auditEnabled: keyOrProperty(
     'audit.enable',
-    trueOrFalse,
+    securitySwitch,
     'false',
     'Whether to log successful and failed changes with their user, in lines that start with AUDIT.',
   ),
@@ -590,13 +591,13 @@ export const SERVER_SETTINGS: SettingsTable<SettableConfig> = {
   ),
   adminForceHttps: keyOrProperty(
     'admin.forceHttps',
-    trueOrFalse,
+    securitySwitch,
     'false',
     'Whether the admin server accepts only HTTPS, using the key and certificate in ssl.quorum.keyStore.',
   ),
   adminNeedClientAuth: keyOrProperty(
     'admin.needClientAuth',
-    trueOrFalse,
+    securitySwitch,
     'false',
     'Whether HTTPS clients of the admin server must present a certificate trusted by ssl.quorum.trustStore.',
   ),

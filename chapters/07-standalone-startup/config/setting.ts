@@ -55,5 +55,6 @@ export function systemProperty<T>(
   defaultValue: string,
   doc: string,
 ): SettingSpec<T> {
-  return { key: null, property, type, default: defaultValue, fallback: type.fallback ?? defaultValue, doc };
+  const { fallback = defaultValue } = type;
+  return { key: null, property, type, default: defaultValue, fallback, doc };
 }

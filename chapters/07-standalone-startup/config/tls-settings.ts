@@ -18,6 +18,7 @@ import {
   commaList,
   enumOf,
   javaInteger,
+  securitySwitch,
   trueOrFalse,
   type ValueType,
 } from '#07-standalone-startup/config/value-types.js';
@@ -70,7 +71,7 @@ export const CLIENT_TLS_SETTINGS = createTlsSettings(
   ),
   keyOrProperty(
     'ssl.clientHostnameVerification',
-    trueOrFalse,
+    securitySwitch,
     'false',
     'Whether a client certificate must match the IP address that the client connects from.',
   ),
@@ -87,7 +88,7 @@ export const QUORUM_TLS_SETTINGS = createTlsSettings(
   ),
   keyOrProperty(
     'ssl.quorum.clientHostnameVerification',
-    trueOrFalse,
+    securitySwitch,
     'true',
     'Whether a peer certificate must match the host in a server line. Ignored if ssl.quorum.hostnameVerification is false.',
   ),
@@ -145,7 +146,7 @@ function createTlsSettings(
     },
     verifiesServerHost: keyOrProperty(
       `${prefix}hostnameVerification`,
-      trueOrFalse,
+      securitySwitch,
       'true',
       'Whether a server certificate must match the host name used to connect.',
     ),

@@ -67,10 +67,41 @@ test('zoo.cfg can turn off what a JVM flag requests', () => {
   expect(() => read(`${TLS}ssl.crl=false`, '-Dzookeeper.ssl.crl=true')).not.toThrow();
 });
 
-test('a JVM flag that requires authentication is refused without its prefix', () => {
-  expect(() => read('', '-DsessionRequireClientSASLAuth=true')).toThrow(
-    'write -Dzookeeper.sessionRequireClientSASLAuth',
-  );
+test.each([
+  ['sessionRequireClientSaslAuth=true', '', 'sessionRequireClientSASLAuth'],
+  ['requireClientAuthScheme=sasl', '', 'sessionRequireClientSASLAuth'],
+  ['', '-DsessionRequireClientSASLAuth=true', 'sessionRequireClientSASLAuth'],
+  ['zookeeper.enforce.auth.enabled=true', '', 'enforce.auth.enabled'],
+  ['clientPortAdress=127.0.0.1', '', 'clientPortAddress'],
+  ['', '-Dzookeeper.clientPortAddress=127.0.0.1', 'clientPortAddress'],
+  ['admin.enableserver=false', '', 'admin.enableServer'],
+  [`${MEMBER}ssl.quorum=true`, '', 'sslQuorum'],
+  [`${MEMBER}quorum.auth.serverRequiresSasl=true`, '', 'quorum.auth.serverRequireSasl'],
+])('a protection that is misspelled or misplaced is refused: %j %s', (lines, flags, key) => {
+  expect(() => read(lines, flags)).toThrow(`has no effect, so it protects nothing; set ${key} in zoo.cfg`);
+});
+
+test.each(['admin.enableserver=true', 'admin.enableserver=false\nadmin.enableServer=false', 'sslquorum=false'])(
+  'a mistake that loses no protection is accepted: %j',
+  (lines) => {
+    expect(() => read(lines)).not.toThrow();
+  },
+);
+
+test.each([
+  'sessionRequireClientSASLAuth',
+  'enforce.auth.enabled',
+  'audit.enable',
+  'admin.forceHttps',
+  'admin.needClientAuth',
+  'ssl.hostnameVerification',
+  'ssl.clientHostnameVerification',
+  'ssl.quorum.hostnameVerification',
+  'ssl.quorum.clientHostnameVerification',
+  'ssl.crl',
+])('an invalid value does not turn off %s', (key) => {
+  expect(() => read(`${key}=true # on\n${TLS}`)).toThrow(`/zoo.cfg, line 3: ${key} is `);
+  expect(() => read(TLS, `-Dzookeeper.${key}=yes`)).toThrow(`JVMFLAGS: -Dzookeeper.${key} is `);
 });
 
 test.each([

@@ -25,7 +25,7 @@ interface Protection {
   readonly reason: string;
 }
 
-const TRUE = /^true$/i;
+const NOT_FALSE = /^(?!false$)./i;
 const NO_REVOCATION =
   'this server does not support certificate revocation checks; remove the key to run without that feature';
 const NO_JAVA = 'this server cannot load Java classes';
@@ -42,20 +42,15 @@ export function rejectUnsupportedProtections(entries: ConfigEntries, context: Pr
     const entry = findEntry(entries, key);
     if (entry === undefined) continue;
     if (isInUse && requests.test(entry.value)) throw refusal(entry, reason);
-    if (requests !== TRUE && !requests.test(entry.value)) satisfied.push(entry);
+    if (requests !== NOT_FALSE && !requests.test(entry.value)) satisfied.push(entry);
   }
   // On a TLS port, Apache's server consults the provider of the x509 scheme for every connection.
   const x509 = providers.unsupported.find(({ key, value }) => /x509/i.test(`${key} ${value}`));
   if (x509 && hasClientTls(config)) throw refusal(x509, NO_X509_PROVIDER);
   for (const name of JAVA_REVOCATION_PROPERTIES) {
     const entry = entries.options.get(name) ?? entries.jvmFlags.get(name);
-    if (entry && TRUE.test(entry.value) && (hasClientTls(config) || hasQuorumTls)) throw refusal(entry, NO_REVOCATION);
-  }
-  for (const key of ['sessionRequireClientSASLAuth', 'enforce.auth.enabled']) {
-    const entry = entries.jvmFlags.get(key);
-    if (entry && TRUE.test(entry.value) && findEntry(entries, key) === undefined && !config.enforceAuthEnabled) {
-      throw refusal(entry, `without its prefix it would not keep anonymous clients out; write -Dzookeeper.${key}`);
-    }
+    if (entry && NOT_FALSE.test(entry.value) && (hasClientTls(config) || hasQuorumTls))
+      throw refusal(entry, NO_REVOCATION);
   }
   return satisfied;
 }
@@ -89,7 +84,7 @@ function tlsProtections(entries: ConfigEntries, prefix: string, isRelevant: bool
   const revocation = (key: string): Protection => {
     // JVMFLAGS is shared with the shell, so a flag there does not show that this server is meant to use TLS.
     const isJvmFlag = findEntry(entries, key) === entries.jvmFlags.get(`zookeeper.${key}`);
-    return { key, isInUse: isJvmFlag ? hasTls : isRelevant, requests: TRUE, reason: NO_REVOCATION };
+    return { key, isInUse: isJvmFlag ? hasTls : isRelevant, requests: NOT_FALSE, reason: NO_REVOCATION };
   };
   return [
     revocation(`${prefix}crl`),

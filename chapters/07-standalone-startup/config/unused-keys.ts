@@ -1,11 +1,12 @@
 /**
- * Classifies the Apache ZooKeeper keys that have no effect here: some are ignored silently, and some cause a warning.
- * Those that would be unsafe to ignore are in unsupported-protections.ts.
+ * Classifies the keys that have no effect here: some are ignored silently, some cause a warning, and a failed attempt to
+ * set a protection prevents startup. Apache's keys that would be unsafe to ignore are in unsupported-protections.ts.
  */
 import { type ConfigEntries, matchesKey } from '#07-standalone-startup/config/config-entries.js';
-import type { ConfigEntry } from '#07-standalone-startup/config/config-entry.js';
+import { type ConfigEntry, ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { isZooKeeperProperty } from '#07-standalone-startup/config/jvm-flags.js';
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
+import { similarName } from '#runtime/spelling.js';
 
 /** Keys that apply only to an ensemble. A standalone server ignores them, as Apache's does. */
 const ENSEMBLE_KEYS: ReadonlySet<string> = new Set([
@@ -62,10 +63,44 @@ const MISLEADING_KEYS: ReadonlyMap<string, string> = new Map([
   ],
 ]);
 
+/** The keys that protect a server only if they are set, each with the value that asks for no protection. */
+const PROTECTING_KEYS: Readonly<Record<string, string>> = {
+  clientPortAddress: '0.0.0.0',
+  secureClientPortAddress: '0.0.0.0',
+  sessionRequireClientSASLAuth: 'false',
+  'enforce.auth.enabled': 'false',
+  'audit.enable': 'false',
+  'ssl.clientHostnameVerification': 'false',
+  sslQuorum: 'false',
+  'quorum.auth.learnerRequireSasl': 'false',
+  'quorum.auth.serverRequireSasl': 'false',
+  'admin.enableServer': 'true',
+  'admin.serverAddress': '0.0.0.0',
+  'admin.forceHttps': 'false',
+  'admin.needClientAuth': 'false',
+  'admin.snapshot.enabled': 'true',
+  'admin.restore.enabled': 'true',
+  'metricsProvider.httpHost': '0.0.0.0',
+};
+
 /** The supported settings, and the entries that took effect. */
 export interface KnownSettings {
   readonly settings: readonly SettingSpec<unknown>[];
   readonly effectiveEntries: ReadonlySet<ConfigEntry>;
+}
+
+/** @throws {ConfigError} if an entry is meant to set a protection, but is misspelled or in the wrong place */
+export function rejectMistakenProtections({ lines, options, jvmFlags }: ConfigEntries, known: KnownSettings): void {
+  const keys = known.settings.flatMap(({ key }) => key ?? []);
+  const effectiveKeys = [...known.effectiveEntries].map(({ key }) => withoutPrefix(key));
+  for (const entry of [...lines.values(), ...options.values(), ...jvmFlags.values()]) {
+    if (known.effectiveEntries.has(entry)) continue;
+    const name = withoutPrefix(entry.key);
+    const key = name === 'requireClientAuthScheme' ? 'sessionRequireClientSASLAuth' : (similarName(name, keys) ?? '');
+    const unprotected = PROTECTING_KEYS[key];
+    if (unprotected === undefined || unprotected === entry.value.toLowerCase() || effectiveKeys.includes(key)) continue;
+    throw new ConfigError(`${entry.label} has no effect, so it protects nothing; set ${key} in zoo.cfg, or remove it`);
+  }
 }
 
 /** @returns a warning for each entry that unexpectedly has no effect */

@@ -4,7 +4,8 @@
  * Numbers are parsed as in Apache ZooKeeper. A key that exists only in zoo.cfg is decimal. A system property may also
  * be hexadecimal (`0x10`, `#10`) or octal (`010`, which is 8).
  *
- * If Apache ZooKeeper starts despite an invalid value, so do we, using the fallback in the settings table.
+ * If Apache ZooKeeper starts despite an invalid value, so do we, using the fallback in the settings table,
+ * unless that would turn off a protection.
  */
 
 import type { SnapshotCompression } from '#20-data-files/file-names.js';
@@ -15,8 +16,8 @@ export interface ValueType<T> {
   readonly allowed: string;
   /** @returns undefined if the string is invalid */
   parse(text: string): T | undefined;
-  /** The value, in zoo.cfg syntax, used when a system property is invalid. If unset, the setting's default is used. */
-  readonly fallback?: string;
+  /** Replaces an invalid system property, in zoo.cfg syntax. Null prevents startup. If unset, the default is used. */
+  readonly fallback?: string | null;
 }
 
 export const INT_MIN = -(2 ** 31);
@@ -97,6 +98,9 @@ export const trueOrFalse: ValueType<boolean> = {
   parse: (text) => parseBoolean(text.toLowerCase(), 'true', 'false'),
   fallback: 'false',
 };
+
+/** A boolean that turns a protection on. Apache's server reads `yes`, or `true` with a comment after it, as false. */
+export const securitySwitch: ValueType<boolean> = { ...trueOrFalse, fallback: null };
 
 /** For a setting whose default depends on others. The empty string becomes null. */
 export function orUnset<T>(type: ValueType<T>): ValueType<T | null> {

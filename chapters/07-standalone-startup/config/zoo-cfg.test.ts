@@ -249,10 +249,6 @@ describe("an invalid value that Apache's server tolerates", () => {
     ]);
     expect(errorOf(BASE, { skipACL: 'true' })).toBe('-DskipACL is "true", but must be yes or no');
   });
-
-  test('leaves an unsupported security feature disabled', () => {
-    expect(warningsOf('ssl.crl=yes')).toEqual(['zoo.cfg, line 3: ssl.crl has no effect: unknown or unsupported key']);
-  });
 });
 
 describe('the encoding of zoo.cfg', () => {

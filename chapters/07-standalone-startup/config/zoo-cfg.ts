@@ -2,7 +2,7 @@
  * Builds a server's configuration from its entries, validates it as a whole, and reports the entries that have no
  * effect.
  *
- * As in Apache ZooKeeper, an unknown key is not an error. It is returned as a warning.
+ * As in Apache ZooKeeper, an unknown key is not an error, unless it is meant to protect. It is returned as a warning.
  *
  * @apache server.quorum.QuorumPeerConfig
  */
@@ -24,7 +24,11 @@ import {
 } from '#07-standalone-startup/config/server-settings.js';
 import type { SettingSpec } from '#07-standalone-startup/config/setting.js';
 import { rejectUnsupportedProtections } from '#07-standalone-startup/config/unsupported-protections.js';
-import { type KnownSettings, unusedKeyWarnings } from '#07-standalone-startup/config/unused-keys.js';
+import {
+  type KnownSettings,
+  rejectMistakenProtections,
+  unusedKeyWarnings,
+} from '#07-standalone-startup/config/unused-keys.js';
 import { isWildcard, LOCALHOST } from '#runtime/network-error.js';
 
 export interface ParsedServerConfig {
@@ -101,6 +105,7 @@ export function readServerConfig(
       ...known.effectiveEntries,
     ]),
   };
+  rejectMistakenProtections(entries, allKnown);
   const keyWarnings = unusedKeyWarnings(entries, allKnown, isMember);
   return { config, warnings: [...warnings, ...providers.warnings, ...keyWarnings, ...encodingWarnings(entries)] };
 }
