@@ -29,6 +29,23 @@ spec:
   ports:
     - { name: client, port: 2181 }
 ---
+# The quorum and election ports have no authentication: a pod that reaches them can join, and receives all the data.
+# Only a network plugin that supports NetworkPolicy enforces this. Add a rule for the admin or metrics port if you need one.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: zoowalk
+spec:
+  podSelector:
+    matchLabels: { app: zoowalk }
+  policyTypes: [Ingress]
+  ingress:
+    - ports: [{ port: 2181 }]
+    - ports: [{ port: 2888 }, { port: 3888 }]
+      from:
+        - podSelector:
+            matchLabels: { app: zoowalk }
+---
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -3,8 +3,10 @@
  * image and the pods run as local processes.
  */
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { createConnection } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -14,6 +16,7 @@ import { siteText } from '#tests/harness/chapter-text.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { runOrThrow } from '#tests/harness/packed-package.node.js';
+import { isLinux } from '#tests/harness/platform.node.js';
 import { projectPath } from '#tests/harness/project-files.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
@@ -71,7 +74,12 @@ describe('the Dockerfile', () => {
     expect(validate(text.replace('WORKDIR', 'WORKDRI'), {})).toHaveLength(1);
   });
 
-  test('has an entry point that starts a standalone server', async () => {
+  test('keeps its data from other users, and its examples publish only on loopback', () => {
+    expect(text).toContain('mkdir -m 700 /data ');
+    expect(new Set(text.match(/--publish \S+/g))).toEqual(new Set(['--publish 127.0.0.1:2181:2181']));
+  });
+
+  test('has an entry point that starts a standalone server on all of the container’s addresses', async () => {
     const execForm = (name: string): string[] =>
       JSON.parse(new RegExp(`^${name} (\\[.*\\])$`, 'm').exec(text)?.[1] ?? '[]');
     const port = await freePort();
@@ -82,6 +90,8 @@ describe('the Dockerfile', () => {
     await eventually('the server is serving', async () =>
       (await sendFourLetterWord(port, 'srvr').catch(() => '')).includes('Mode: standalone'),
     );
+    // A server on localhost would refuse this address, as it would the one that a published port leads to.
+    if (isLinux) await once(createConnection(port, '127.0.0.2').end().resume(), 'close');
   });
 });
 
@@ -91,7 +101,10 @@ interface Manifest {
   readonly data?: Record<string, string>;
   readonly spec?: {
     readonly replicas: number;
-    readonly template: { readonly spec: { readonly containers: [Container] } };
+    readonly template: {
+      readonly metadata: { readonly labels: object };
+      readonly spec: { readonly containers: [Container] };
+    };
   };
 }
 interface Container {
@@ -114,6 +127,15 @@ describe('the Kubernetes manifest', () => {
       expect(() => check({ ...manifest, metadata: 'none' })).toThrow();
     },
   );
+
+  test('lets only the ensemble’s pods reach the quorum and election ports', () => {
+    const podSelector = { matchLabels: ofKind('StatefulSet').spec?.template.metadata.labels };
+    expect(ofKind('NetworkPolicy').spec).toEqual({
+      podSelector,
+      policyTypes: ['Ingress'],
+      ingress: [{ ports: [{ port: 2181 }] }, { ports: [{ port: 2888 }, { port: 3888 }], from: [{ podSelector }] }],
+    });
+  });
 
   test('has pods that form an ensemble, and are ready only with a quorum', async () => {
     const { replicas, template } = ofKind('StatefulSet').spec ?? expect.fail();
@@ -159,6 +181,23 @@ describe('the Kubernetes manifest', () => {
     for (const stop of stops.slice(1)) await stop();
     await eventually('the last pod is no longer ready', async () => !(await isReady(0)));
   });
+});
+
+test('the systemd unit waits for the manual’s directories, can write to them, and keeps other users out', () => {
+  const unit = readDeployFile('zoowalk.service');
+  const words = (key: string): string[] => new RegExp(`^${key}=(.*)$`, 'm').exec(unit)?.[1]?.split(' ') ?? [];
+  const { source } = siteText('operations/ensemble.md');
+  const directories = source.match(/(?<=^data(?:Log)?Dir=).*/gm) ?? [];
+  const zooCfg = words('ExecStart').at(-1) ?? '';
+  expect(source).toContain(`mkdir -p -m 700 ${directories.join(' ')}\n`);
+  expect(source).toContain(`zoowalk server ${zooCfg}\``);
+  expect(words('RequiresMountsFor')).toEqual(directories);
+  for (const path of [...directories, zooCfg])
+    expect(
+      words('ReadWritePaths').some((parent) => path.startsWith(`${parent}/`)),
+      path,
+    ).toBe(true);
+  expect(words('UMask')).toEqual(['0077']);
 });
 
 describeWithPeers([peers.systemd], 'the systemd unit', () => {
