@@ -159,10 +159,11 @@ export interface Disk {
   exists(path: string): boolean;
   /** Returns the sorted names (not paths) of a directory's entries. */
   list(directory: string): string[];
+  /** Creates a directory and its missing parents, all closed to other users. Existing ones keep their permissions. */
   makeDirectories(directory: string): void;
   /**
    * Opens a file. The mode `create` creates the file, or truncates it if it exists.
-   * @param permissionsFrom another file; a newly created file gets permissions that are no broader than that file's
+   * @param permissionsFrom only with `create`: `OWNER_ONLY`, or another file whose permissions the new one must not exceed
    */
   open(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): DiskFile;
   readFile(path: string): Buffer;
@@ -195,6 +196,9 @@ export interface Disk {
    */
   gzip(bytes: Uint8Array): Promise<Uint8Array>;
 }
+
+/** Closes a new file to other users, whatever the permissions of its directory. */
+export const OWNER_ONLY = 'owner only';
 
 export interface ByteRange {
   readonly startBytes: number;

@@ -4,6 +4,7 @@
  * @apache zkTxnLogToolkit.sh
  */
 import { Command, InvalidArgumentError } from 'commander';
+import { OWNER_ONLY } from '#00-introduction/world.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { dumpLog } from '#20-data-files/dump/dump-log.js';
 import { formatHex, formatIsoTime } from '#20-data-files/dump/format-record.js';
@@ -144,7 +145,7 @@ function writeRepairedLog(
   withLog(file, (source) => {
     // Validates the header first, so that a failure leaves no empty copy that could replace the original.
     readTxnLog(source);
-    const copy = disk.open(path, 'create');
+    const copy = disk.open(path, 'create', OWNER_ONLY);
     try {
       let at = 0;
       for (const chunk of rewriteLog(source, actionFor)) {

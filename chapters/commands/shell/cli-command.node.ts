@@ -92,7 +92,7 @@ async function runCli(args: readonly string[], version: string): Promise<number>
       connect(host, { sessionTimeoutMs: timeoutMs, canBeReadOnly: isReadOnly, watcher, signal, ...connection }),
     files: {
       read: async (path) => decodeText(await buffer(createReadStream(path))),
-      write: (path, lines) => pipeline(Readable.from(lines), createWriteStream(path)),
+      write: (path, lines) => pipeline(Readable.from(lines), createWriteStream(path, { mode: 0o600 })),
     },
   });
   const stopped = stopOnSignal(shell);

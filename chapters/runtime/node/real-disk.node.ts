@@ -7,8 +7,9 @@ import fs from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { promisify, types } from 'node:util';
 import { gzip } from 'node:zlib';
-import { type ByteRange, type Disk, DiskError, type DiskFile } from '#00-introduction/world.js';
+import { type ByteRange, type Disk, DiskError, type DiskFile, OWNER_ONLY } from '#00-introduction/world.js';
 import { ignoreUnsupported } from '#runtime/disk-errors.js';
+import { ignoreMissingFile } from '#runtime/missing-file.js';
 import { isExternallyManaged } from '#runtime/node/externally-managed.node.js';
 import { WriteThrough } from '#runtime/node/write-through.node.js';
 
@@ -19,8 +20,7 @@ const OPEN_FLAGS = { read: 'r', write: 'r+', create: 'w+' } as const;
 /** Windows cannot fsync a directory, and persists directory entries without one. */
 const CAN_SYNC_DIRECTORIES = process.platform !== 'win32';
 
-const permissionsLike = (template: fs.Stats | null): number =>
-  template === null ? 0o666 : (template.mode & 0o066) | 0o600;
+const permissionsLike = (template: fs.Stats | null): number => ((template?.mode ?? 0) & 0o066) | 0o600;
 
 export class RealDisk implements Disk {
   exists(path: string): boolean {
@@ -42,8 +42,11 @@ export class RealDisk implements Disk {
 
   open(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): DiskFile {
     const fd = withDiskError('open', path, () => {
-      const template = permissionsFrom === undefined ? null : fs.statSync(permissionsFrom);
-      return fs.openSync(path, OPEN_FLAGS[mode], permissionsLike(template));
+      if (permissionsFrom === undefined) return fs.openSync(path, OPEN_FLAGS[mode]);
+      const template = permissionsFrom === OWNER_ONLY ? null : fs.statSync(permissionsFrom);
+      // An existing file would keep its permissions.
+      if (this.exists(path)) this.remove(path);
+      return fs.openSync(path, 'wx+', permissionsLike(template));
     });
     return new RealDiskFile(path, fd, null);
   }
@@ -93,8 +96,10 @@ export class RealDisk implements Disk {
 
   async openAsync(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): Promise<DiskFile> {
     const fd = await withDiskErrorAsync('open', path, async () => {
-      const template = permissionsFrom === undefined ? null : await promisify(fs.stat)(permissionsFrom);
-      return promisify(fs.open)(path, OPEN_FLAGS[mode], permissionsLike(template));
+      if (permissionsFrom === undefined) return promisify(fs.open)(path, OPEN_FLAGS[mode]);
+      const template = permissionsFrom === OWNER_ONLY ? null : await promisify(fs.stat)(permissionsFrom);
+      await this.removeAsync(path).catch(ignoreMissingFile);
+      return promisify(fs.open)(path, 'wx+', permissionsLike(template));
     });
     return new RealDiskFile(path, fd, mode === 'create' ? await WriteThrough.open(path) : null);
   }
@@ -309,7 +314,7 @@ function makeDirectoryTree(directory: string): void {
   // If the parent is a file, mkdir reports ENOTDIR.
   if (parent !== directory && !fs.existsSync(parent)) makeDirectoryTree(parent);
   try {
-    fs.mkdirSync(directory);
+    fs.mkdirSync(directory, 0o700);
   } catch (error) {
     // Another process may have created it concurrently.
     if (!fs.statSync(directory, { throwIfNoEntry: false })?.isDirectory()) throw error;

@@ -2,6 +2,7 @@
 import { Buffer } from 'node:buffer';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
+import { statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
@@ -9,6 +10,7 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
 import { cliCommand } from '#commands/shell/cli-command.node.js';
 import { isLinux, isWindows } from '#tests/harness/platform.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
 import { spawnManaged } from '#tests/processes/child-process.node.js';
 import { programArguments } from '#tests/processes/zoowalk-process.node.js';
 
@@ -48,6 +50,12 @@ test.skipIf(isWindows).each([
   const [errors, exit] = await Promise.all([text(child.stderr), once(child, 'exit')]);
   expect([errors, exit]).toEqual([expect.stringContaining('No line after line 2 was run'), [exitCode, null]]);
   expect([await client.exists('/mine'), await client.exists('/later')]).toEqual([null, null]);
+});
+
+test.skipIf(isWindows)('an export is closed to other users', async () => {
+  const file = `${testDirectory()}/a.json`;
+  await once(spawnInBash(`umask 0; "$@" export /a "${file}"`), 'exit');
+  expect(statSync(file).mode & 0o777).toBe(0o600);
 });
 
 test('a single watch ends when its output has no reader', async () => {
