@@ -6,12 +6,13 @@
  * - `a-quorum-of-disks-holds-the-epoch`: when discovery ends, as accepted by servers that are in no later epoch than the
  *   leader, and as current when the broadcast starts.
  * - `learners-keep-their-promise`: they synchronize only in their accepted epoch, and not with a rival of its winner.
- * - `a-diff-ends-at-the-last-commit`. A learner that notices the gap synchronizes again, which would hide the bug.
+ * - `a-diff-ends-at-the-last-commit`, and skips nothing on its way there. A learner that notices a gap synchronizes
+ *   again, which would hide the bug.
  * - `deposed-leaders-answer-no-sync` and `deposed-leaders-resume-no-session`. A client rarely asks in time, so the
  *   checker does, once there is a new leader.
  */
 
-import { hex } from '#06-network-protocol/ids.js';
+import { hex, type Zxid } from '#06-network-protocol/ids.js';
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { LearnerThrottle, ThrottledLearner } from '#17-leader/health/learner-throttle.js';
@@ -19,6 +20,8 @@ import type { Leader } from '#17-leader/leader.js';
 import type { LeaderBroadcast } from '#17-leader/leader-broadcast.js';
 import type { NewEpoch } from '#29-zab/new-epoch.js';
 import { PacketType } from '#29-zab/quorum-packets.js';
+import type { LoggedTxn } from '#32-storage/history/committed-log.js';
+import { lowerInt } from '#runtime/long-halves.js';
 import type { ReportViolation } from '#simulator/checkers/zab-checker.js';
 import type { DurableState } from '#simulator/cluster/ensemble/durable-state.js';
 import type { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
@@ -35,6 +38,8 @@ export class LeaderChecker {
   private readonly serversWhere: DiskQuery;
   private readonly fail: ReportViolation;
   private readonly leadersByEpoch = new Map<bigint, ServerId>();
+  /** The transaction before the first one of each epoch, as the servers have committed them. */
+  private readonly epochBoundaries = new Map<Zxid, Zxid>();
 
   constructor(zoo: SimulatedEnsemble, serversWhere: DiskQuery, fail: ReportViolation) {
     this.zoo = zoo;
@@ -67,14 +72,28 @@ export class LeaderChecker {
       lastBeforeRead = committedLog.last;
       return subscribe();
     });
+    intercept(committedLog, 'add', (add, { zxid }) => {
+      if (lowerInt(zxid) === 1 && committedLog.last) this.epochBoundaries.set(zxid, committedLog.last.zxid);
+      add();
+    });
     intercept(history, 'from', (from) => {
       const txns = from();
       const { last, length } = committedLog;
       if (txns && last && txns.at(-1)?.zxid !== last.zxid)
         this.fail('a-diff-ends-at-the-last-commit', `server ${id} leaves out 0x${hex(last.zxid)}`);
+      if (txns) this.checkForGap(id, txns);
       if (txns && txns.length > length && last !== lastBeforeRead) this.overlappedReadCount++;
       return txns;
     });
+  }
+
+  private checkForGap(id: ServerId, txns: readonly LoggedTxn[]): void {
+    for (const [index, { zxid }] of txns.entries()) {
+      const previous = txns[index - 1]?.zxid;
+      const expected = lowerInt(zxid) > 1 ? zxid - 1n : (this.epochBoundaries.get(zxid) ?? previous);
+      if (previous !== undefined && previous !== expected)
+        this.fail('a-diff-ends-at-the-last-commit', `server ${id} skips from 0x${hex(previous)} to 0x${hex(zxid)}`);
+    }
   }
 
   watchThrottle(broadcast: LeaderBroadcast): void {
