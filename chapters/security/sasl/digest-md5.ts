@@ -17,6 +17,7 @@
 import { Buffer } from 'node:buffer';
 import { md5 } from '@noble/hashes/legacy.js';
 import type { Random } from '#00-introduction/world.js';
+import { constantTimeEqual } from '#runtime/constant-time-equal.js';
 
 /** Authentication failed. The message never contains a password. */
 export class SaslError extends Error {
@@ -216,13 +217,6 @@ const newNonce = (random: Random): string =>
       .toString(16)
       .padStart(8, '0'),
   ).join('');
-
-/** The running time does not depend on where the strings differ. */
-function constantTimeEqual(actual: string, expected: string): boolean {
-  let difference = actual.length ^ expected.length;
-  for (let i = 0; i < expected.length; i++) difference |= actual.charCodeAt(i) ^ expected.charCodeAt(i);
-  return difference === 0;
-}
 
 // ------------------------------------------------------------------------------------------ wire format
 
