@@ -33,6 +33,7 @@ import { CnxnStats } from '#07-standalone-startup/connection/cnxn-stats.js';
 import { answerFourLetterWord } from '#07-standalone-startup/connection/four-letter-reply.js';
 import type { FourLetterResponse, MonitoredConnection } from '#07-standalone-startup/connection/four-letter-words.js';
 import type { OutputPool } from '#07-standalone-startup/connection/output-pool.js';
+import type { SessionSecret } from '#07-standalone-startup/connection/session-secret.js';
 import { connectResponse } from '#09-session-creation/session-handshake.js';
 import type { Session } from '#11-session-buckets/session-tracker.js';
 import type { Request, Requester } from '#12-request-processors/request.js';
@@ -53,6 +54,8 @@ export interface CnxnServer {
   readonly limits: ClientLimits | null;
   /** Whether the server serves only reads. Reported to clients in the ConnectResponse. */
   readonly isReadOnly: boolean;
+  /** Only a standalone server has one. */
+  readonly secret?: SessionSecret;
 
   /** The server responds by calling `finishSessionInit`, `sendSessionExpired` or `close`. */
   processConnectRequest(cnxn: ServerCnxn, request: ConnectRequest): void;
@@ -232,7 +235,7 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
     const { request, hasReadOnlyField } = readConnectRequest(this.input);
     this.hasReadOnlyField = hasReadOnlyField;
     this.isAwaitingHandshake = true;
-    this.server.processConnectRequest(this, request);
+    this.server.processConnectRequest(this, this.server.secret?.unmask(request) ?? request);
   }
 
   /** Frames that have arrived meanwhile wait for the end of the batch, because the caller is in the middle of a commit. */
@@ -254,7 +257,8 @@ export class ServerCnxn implements Requester, Watcher, ConnectionHandler, Monito
 
   private writeConnectResponse(session: Session | null): void {
     const archive = this.output.beginFrame();
-    writeConnectResponse(archive, connectResponse(session, this.server.isReadOnly), this.hasReadOnlyField);
+    const response = connectResponse(session, this.server.isReadOnly);
+    writeConnectResponse(archive, this.server.secret?.mask(response) ?? response, this.hasReadOnlyField);
     this.output.endFrame();
     this.sendFrame();
   }

@@ -9,6 +9,7 @@ import type { Address, World } from '#00-introduction/world.js';
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { maxElementBytes, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import type { FourLetterWords } from '#07-standalone-startup/connection/four-letter-words.js';
+import { SessionSecret } from '#07-standalone-startup/connection/session-secret.js';
 import { type ClientNetworks, ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { ZooKeeperServer } from '#07-standalone-startup/zookeeper-server.js';
 import { auditServerEvent } from '#12-request-processors/audit/audit-log.js';
@@ -99,12 +100,15 @@ export class StandaloneServer {
 
   private startServing(database: Database): void {
     const { world, config, cnxns, words } = this;
+    const secret = this.zkServer?.secret ?? new SessionSecret(world, config.dataDir);
+    secret.persist(database.sessionTimeoutsMs.keys());
     this.zkServer = new ZooKeeperServer({
       world,
       config,
       cnxns,
       database,
       words,
+      secret,
       serverId: SERVER_ID,
       createChain: (owner) => this.setupRequestProcessors(owner, database),
       onFailure: (error) => this.fail(error),

@@ -28,6 +28,7 @@ import {
   runFourLetterWord,
 } from '#07-standalone-startup/connection/four-letter-words.js';
 import { RequestFactory } from '#07-standalone-startup/connection/request-factory.js';
+import type { SessionSecret } from '#07-standalone-startup/connection/session-secret.js';
 import type { CnxnServer, ServerCnxn } from '#07-standalone-startup/server-cnxn.js';
 import type { ServerCnxnFactory } from '#07-standalone-startup/server-cnxn-factory.js';
 import { decideHandshake, type RejectionReason } from '#09-session-creation/session-handshake.js';
@@ -54,6 +55,7 @@ export interface ServerDependencies {
   readonly words: FourLetterWords;
   /** In an ensemble, the start of the epoch. The server has everything that was committed before it. */
   readonly epochStartZxid?: Zxid;
+  readonly secret?: SessionSecret;
   readonly createChain: (owner: ChainOwner) => RequestChain;
   /** Called on a fatal error, after which no write can be acknowledged. */
   readonly onFailure: (error: unknown) => void;
@@ -77,6 +79,8 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   readonly limits: ClientLimits;
   /** The maximum length of a string or buffer in a request. */
   readonly maxElementBytes: number;
+  /** Keeps a standalone server's clients from computing each other's session passwords. */
+  readonly secret?: SessionSecret;
   startedMs = 0;
 
   private readonly dependencies: ServerDependencies;
@@ -94,6 +98,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
     this.serverId = serverId;
     this.cnxns = cnxns;
     this.database = database;
+    this.secret = dependencies.secret;
     this.watches = new BudgetedWatches(database.tree, (cnxn) => cnxns.memory.update(cnxn as ServerCnxn));
     this.stats = cnxns.stats;
     this.maxElementBytes = maxElementBytes(config);

@@ -5,9 +5,6 @@
  *
  * Use one `Normalizer` per server and sequence, because it tracks session identities and transaction times.
  */
-import { Buffer } from 'node:buffer';
-import type { SessionId } from '#06-network-protocol/ids.js';
-import { sessionPassword } from '#09-session-creation/session-handshake.js';
 import type { Fields, Observation, Value } from '#tests/differential/observation.js';
 import { type Step, slotName } from '#tests/differential/step.js';
 
@@ -15,7 +12,8 @@ import { type Step, slotName } from '#tests/differential/step.js';
 export const normalizationRules = {
   zxid: 'relative to the start of the sequence: a server may have run its own transactions earlier',
   'session-id': "replaced by the session's name: a server derives session IDs from its start time (SE-01)",
-  password: 'replaced by "of its session" if it is the password derived from the session ID (SE-06)',
+  password:
+    'replaced by "of its session" if it has 16 bytes and is that session\'s only one: a secret goes into ours (SE-06)',
   time: 'replaced by "of its transaction": clocks differ, but each transaction has a single timestamp (ST-11)',
   'order of children': 'sorted: children are a set, and the protocol guarantees no order (OP-09)',
   'order of ephemerals': 'sorted: ephemerals are a set (OP-26, DT-09)',
@@ -60,6 +58,7 @@ export class TxnTimes {
 export class Normalizer {
   private readonly options: NormalizerOptions;
   private readonly sessionNames = new Map<bigint, string>();
+  private readonly passwords = new Map<bigint, Value | undefined>();
 
   constructor(options: NormalizerOptions) {
     this.options = options;
@@ -81,12 +80,14 @@ export class Normalizer {
     const { sessionId, passwd } = fields;
     if (typeof sessionId !== 'bigint' || sessionId === 0n) return fields;
     this.sessionNames.set(sessionId, this.sessionNames.get(sessionId) ?? this.newName(slot));
-    const expectedPassword = `0x${Buffer.from(sessionPassword(sessionId as SessionId)).toString('hex')}`;
+    if (![...this.passwords.values()].includes(passwd) && !this.passwords.has(sessionId))
+      this.passwords.set(sessionId, passwd);
+    const isOwn = passwd === this.passwords.get(sessionId) && /^0x(?!0+$)[0-9a-f]{32}$/.test(String(passwd));
     this.count('password');
     return {
       ...fields,
       sessionId: this.sessionName(sessionId),
-      passwd: passwd === expectedPassword ? 'of its session' : (passwd as Value),
+      passwd: isOwn ? 'of its session' : (passwd as Value),
     };
   }
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { OWNER_ONLY } from '#00-introduction/world.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
+import { SESSION_SECRET_FILE } from '#07-standalone-startup/connection/session-secret.js';
 import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
 import { replaceFile, replaceFileAsync } from '#runtime/atomic-file.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
@@ -41,6 +42,15 @@ describe.skipIf(isWindows)('file modes', () => {
     mkdirSync(`${dir}/version-2`, 0o750);
     await runServer(dir);
     expect(modesOf(dir, '.', 'version-2')).toEqual(['755', '750']);
+  });
+
+  test('the session secret is private in an open directory, also after a careless copy', async () => {
+    const dir = openDirectory();
+    for (let start = 0; start < 2; start++) {
+      await runServer(dir);
+      expect(modesOf(dir, SESSION_SECRET_FILE)).toEqual(['600']);
+      chmodSync(join(dir, SESSION_SECRET_FILE), 0o644);
+    }
   });
 
   test('repair closes the directories that it creates', async () => {

@@ -1,16 +1,17 @@
 /** Runs the chapter's Java program from its source file, as a reader does, against Apache and Zoowalk servers. */
+import { Buffer } from 'node:buffer';
 import { expect, test } from 'vitest';
-import { sessionId } from '#06-network-protocol/ids.js';
-import { sessionPassword } from '#09-session-creation/session-handshake.js';
+import { BinaryInputArchive } from '#04-serialization/binary-archive.js';
+import { readConnectResponse } from '#06-network-protocol/handshake.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
-import { deleteNode, statOf } from '#tests/clients/requests.js';
+import { deleteNode } from '#tests/clients/requests.js';
 import { chapterText } from '#tests/harness/chapter-text.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#tests/harness/describe-servers.js';
 import { projectPath } from '#tests/harness/project-files.node.js';
 import { jvmOptions } from '#tests/peers/java.node.js';
 import { javaBinary, peers } from '#tests/peers/peers.node.js';
 import { type InteractiveProcess, spawnInteractive } from '#tests/processes/interactive-process.node.js';
-import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
+import { type Tap, TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 const TEXT = chapterText('09-session-creation');
 const SOURCE = 'chapters/09-session-creation/examples/Worker.java';
@@ -40,14 +41,18 @@ describeWithPeers([peers.apacheServer, peers.jdk], 'Worker.java', () => {
     });
 
     test('exits when its session has ended', async () => {
-      await using proxy = await TcpProxy.open(running.port);
+      const received: Buffer[] = [];
+      const tap: Tap = { onData: (direction, bytes) => direction === 'fromTarget' && received.push(bytes) };
+      await using proxy = await TcpProxy.open(running.port, { createTap: () => tap });
       await using worker = startWorker(proxy.port);
       await worker.waitFor(/holding .*\n/);
       proxy.acceptAndDrop();
-      using other = await openSession(running.port);
-      const id = sessionId((await statOf(other, '/leader')).ephemeralOwner);
+      // The first frame follows a length of 4 bytes.
+      const { sessionId, passwd } = readConnectResponse(
+        new BinaryInputArchive(Buffer.concat(received).subarray(4, 41)),
+      );
       // Closing the session from another connection spares the wait for its timeout.
-      using sameSession = await openSession(running.port, { sessionId: id, password: sessionPassword(id) });
+      using sameSession = await openSession(running.port, { sessionId, password: passwd ?? expect.unreachable() });
       await sameSession.close();
       proxy.heal();
       await worker.waitFor(/Expired\n/);
