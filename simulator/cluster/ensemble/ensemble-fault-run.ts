@@ -129,7 +129,7 @@ export class EnsembleFaultRun {
     this.backupJob =
       takesBackups && this.stateChecker ? new BackupJob(zoo, this.has('restores'), this.stateChecker.fail) : null;
     this.transcript = new Transcript(zoo.simulation, CLIENT_PORT, (entry) => {
-      this.stateChecker?.replies.onPacket(entry);
+      this.stateChecker?.replies.onPacket(entry, this.has('standalone'));
       this.faults.onOccurrence(occurrenceAtClient(entry));
     });
     const names = Array.from({ length: plan.clients }, (_, index) => `client${index + 1}`);

@@ -5,6 +5,7 @@
  * - `expired-sessions-are-closed`: a server reports an expiry only once the close is committed.
  * - `closed-sessions-are-not-served`: no request succeeds on a server that has applied the close of its session.
  * - `session-ids-are-unique`, even those of local sessions, and whatever happens to the clocks.
+ * - `only-an-ensemble-issues-public-passwords`. A secret that a crash loses shows as the expiry of an open session.
  * - `a-sync-follows-every-earlier-commit`, even one that no client has heard of yet.
  */
 import type { ConnectRequest, ConnectResponse, ReplyHeader, RequestHeader } from '#05-jute/records/proto.js';
@@ -12,6 +13,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { hex, NO_SESSION, type SessionId, type Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Xid } from '#06-network-protocol/xids.js';
+import { isSessionPassword } from '#09-session-creation/session-handshake.js';
 import type { CommittedHistory } from '#simulator/checkers/committed-history.js';
 import type { ReportViolation } from '#simulator/checkers/zab-checker.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
@@ -33,16 +35,18 @@ export class ReplyChecker {
   }
 
   /** Call this with each packet between a client and a server, when it is sent. */
-  onPacket({ packet: { kind, details }, connection, from }: PacketEntry): void {
+  onPacket({ packet: { kind, details }, connection, from }: PacketEntry, isStandalone: boolean): void {
     if (kind === 'connectRequest') {
       const { sessionId } = details.record as ConnectRequest;
       if (sessionId === NO_SESSION) this.newcomers.add(connection);
       if (this.history.isOpen(sessionId)) this.sessions.set(connection, sessionId);
     } else if (kind === 'connectResponse') {
-      const { sessionId, timeOut } = details.record as ConnectResponse;
+      const { sessionId, timeOut, passwd } = details.record as ConnectResponse;
       if (timeOut > 0) this.sessions.set(connection, sessionId);
       else this.checkExpiry(from, connection);
       if (timeOut > 0 && this.newcomers.has(connection)) this.checkNewId(from, sessionId);
+      if (timeOut > 0 && isSessionPassword(sessionId, passwd) === isStandalone)
+        this.fail('only-an-ensemble-issues-public-passwords', `${from} answers session 0x${hex(sessionId)}`);
     } else if (kind === 'request') {
       const { type, xid } = details.header as RequestHeader;
       if (type === OpCode.sync) this.syncs.set(`${connection} ${xid}`, this.history.lastZxid);
