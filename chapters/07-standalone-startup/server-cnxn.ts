@@ -55,7 +55,7 @@ export interface CnxnServer {
   /** Whether the server serves only reads. Reported to clients in the ConnectResponse. */
   readonly isReadOnly: boolean;
   /** Only a standalone server has one. */
-  readonly secret?: SessionSecret;
+  readonly secret?: SessionSecret | undefined;
 
   /** The server responds by calling `finishSessionInit`, `sendSessionExpired` or `close`. */
   processConnectRequest(cnxn: ServerCnxn, request: ConnectRequest): void;

@@ -80,7 +80,7 @@ export class ZooKeeperServer implements CnxnServer, MonitoredServer, ChainOwner 
   /** The maximum length of a string or buffer in a request. */
   readonly maxElementBytes: number;
   /** Keeps a standalone server's clients from computing each other's session passwords. */
-  readonly secret?: SessionSecret;
+  readonly secret: SessionSecret | undefined;
   startedMs = 0;
 
   private readonly dependencies: ServerDependencies;
