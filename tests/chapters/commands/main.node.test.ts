@@ -106,7 +106,7 @@ describe('zoowalk server', { timeout: HANG_TIMEOUT_MS }, () => {
     const third = await startZoowalk('-DclientPort=0');
     third.child.kill('SIGTERM');
     expect(await third.exitCode).toBe(exitStatusAfter('SIGTERM').exitCode);
-    expect(readdirSync(join(dir, 'zoowalk-data')).sort()).toEqual(['.gitignore', 'version-2']);
+    expect(readdirSync(join(dir, 'zoowalk-data')).sort()).toEqual(['.gitignore', 'session-secret', 'version-2']);
   });
 
   test.skipIf(isWindows)('ignores SIGHUP when it has no terminal', async () => {

@@ -117,12 +117,12 @@ describe('a data directory', () => {
     }
   });
 
-  test('holds only the files that Apache writes, even after an earlier version was killed', async () => {
+  test('holds no file for the lock, even after an earlier version was killed', async () => {
     mkdirSync(diskPath(dir, 'version-2'));
     writeFileSync(diskPath(dir, 'version-2', 'in-use-by'), '');
     writeFileSync(diskPath(dir, 'zoowalk.sock'), '');
     await using _ = await start({ dataDir: dir });
-    expect(readdirSync(dir)).toEqual(['version-2']);
+    expect(readdirSync(dir).sort()).toEqual(['session-secret', 'version-2']);
     expect(readdirSync(diskPath(dir, 'version-2'))).toEqual(['snapshot.0']);
   });
 });

@@ -48,7 +48,7 @@ test('a first start creates the data directory and nothing else', async () => {
 
   expect(namesIn('C')).toEqual(['Jürgen 测试', 'Temp']);
   expect(namesIn('C/Jürgen 测试')).toEqual(['zoowalk-data']);
-  expect(namesIn('C/Jürgen 测试/zoowalk-data')).toEqual(['version-2']);
+  expect(namesIn('C/Jürgen 测试/zoowalk-data')).toEqual(['session-secret', 'version-2']);
 });
 
 test('closing a server removes its temporary data directory', async () => {
