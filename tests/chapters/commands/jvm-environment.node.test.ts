@@ -321,5 +321,5 @@ test.skipIf(installed.sh === undefined)('a server runs the java.env next to its 
   await using server = await startZoowalkProcess({ configFile: join(dir, 'zoo.cfg') });
   expect(server.logText()).toContain(`SERVER_JVMFLAGS in ${join(dir, 'java.env')}: -Dzookeeper.ssl.crl has no effect`);
   expect(await sendFourLetterWord(server.port, 'ruok')).toBe('imok');
-  expect(statSync(server.dataDir).mode & 0o777).toBe(0o750);
+  expect(statSync(join(server.dataDir, 'version-2', 'snapshot.0')).mode & 0o777).toBe(0o640);
 });
