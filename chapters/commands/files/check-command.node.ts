@@ -12,6 +12,7 @@ import {
 } from '#07-standalone-startup/config/jvm-flags.js';
 import { maxElementBytes, NO_PORT, type ServerConfig } from '#07-standalone-startup/config/server-config.js';
 import { SERVER_SETTINGS, withDefaults } from '#07-standalone-startup/config/server-settings.js';
+import { SessionSecret } from '#07-standalone-startup/connection/session-secret.js';
 import { readMemberId } from '#08-cluster-startup/config/configuration.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
@@ -62,7 +63,10 @@ async function check(data: string, directories: DataDirectories, json: boolean, 
   warnIfNoLog(frozen, directories, terminal);
   terminal.out(formatResult(database, json));
   rejectUnusableData(frozen, database);
-  if (!(isConfigFile && isStandalone(data)))
+  // A directory does not say what kind of server uses it, so it gets the checks of both.
+  const mayBeStandalone = !isConfigFile || isStandalone(data);
+  if (mayBeStandalone) new SessionSecret(world, config.dataDir);
+  if (!isConfigFile || !mayBeStandalone)
     loadEpochs({ ...world, log: SILENT_LOG }, snapshotDirectory, database.lastAppendedZxid);
 }
 

@@ -4,7 +4,8 @@
  */
 import { join } from 'node:path';
 import { Command } from 'commander';
-import type { Disk } from '#00-introduction/world.js';
+import { type Disk, OWNER_ONLY } from '#00-introduction/world.js';
+import { SESSION_SECRET_FILE } from '#07-standalone-startup/connection/session-secret.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { MEMBERSHIP_FILE } from '#25-production-ensemble/reconfig/membership-file.js';
 import type { DataDirectories } from '#32-storage/history/truncate-log.js';
@@ -54,8 +55,8 @@ async function runRepairCommand(from: DataDirectories, options: RepairOptions, t
   const isEmpty = plan.base.kind === 'empty' && plan.log.transactions === 0;
   if (target !== null && !isEmpty) {
     await writeRecoveredData(disk, plan, target);
-    for (const name of ['myid', MEMBERSHIP_FILE])
-      copyMemberFile(disk, name, from.snapshotDirectory, target.snapshotDirectory);
+    for (const name of ['myid', MEMBERSHIP_FILE, SESSION_SECRET_FILE])
+      copyServerFile(disk, name, from.snapshotDirectory, target.snapshotDirectory);
   }
   if (json) terminal.out(JSON.stringify(toJsonReport(plan)));
   else for (const line of reportLines(plan, target === null || isEmpty)) terminal.out(line);
@@ -83,11 +84,11 @@ function resolveTargetDirectories(disk: Disk, into: string | undefined, intoLogs
   return { snapshotDirectory, logDirectory };
 }
 
-/** Copies a file that an ensemble member keeps next to the `version-2` directory. */
-function copyMemberFile(disk: Disk, name: string, ...directories: readonly [from: string, to: string]): void {
+/** Copies a file that a server keeps next to the `version-2` directory. */
+function copyServerFile(disk: Disk, name: string, ...directories: readonly [from: string, to: string]): void {
   const [from, to] = directories.map((directory) => absolutePath(join(directory, '..', name))) as [string, string];
   if (!disk.exists(from) || disk.exists(to)) return;
-  const file = disk.open(to, 'create');
+  const file = disk.open(to, 'create', name === SESSION_SECRET_FILE ? OWNER_ONLY : from);
   try {
     file.writeNow(disk.readFile(from), 0);
     file.syncNow();

@@ -1,6 +1,6 @@
 /** What the server and the commands write is closed to other local users, even under a umask that closes nothing. */
 import { Buffer } from 'node:buffer';
-import { chmodSync, copyFileSync, mkdirSync, statSync } from 'node:fs';
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { OWNER_ONLY } from '#00-introduction/world.js';
@@ -53,12 +53,13 @@ describe.skipIf(isWindows)('file modes', () => {
     }
   });
 
-  test('repair closes the directories that it creates', async () => {
+  test('repair closes the directories that it creates, and keeps the session secret', async () => {
     const dir = openDirectory();
-    mkdirSync(`${dir}/version-2`);
-    for (const name of ['snapshot.0', 'log.1']) copyFileSync(golden(name), `${dir}/version-2/${name}`);
+    await runServer(dir);
     await runFilesCommand(['repair', dir, '--into', `${dir}/data`, '--into-logs', `${dir}/logs`]);
     expect(modesOf(dir, 'data', 'data/version-2', 'logs', 'logs/version-2')).toEqual(['700', '700', '700', '700']);
+    expect(modesOf(`${dir}/data`, SESSION_SECRET_FILE)).toEqual(['600']);
+    expect(readFileSync(`${dir}/data/${SESSION_SECRET_FILE}`)).toEqual(readFileSync(`${dir}/${SESSION_SECRET_FILE}`));
   });
 
   test('the fixed and chopped copies of a log are private', async () => {

@@ -276,6 +276,12 @@ describe('zoowalk files check', () => {
     expect((await runFilesCommand(['repair', dir, '--dry-run'])).status).toBe(1);
   });
 
+  test('fails on a corrupt session secret', async () => {
+    writeFileIn(dir, 'session-secret', 'x');
+    const { status, errors } = await runFilesCommand(copyGoldenFiles('snapshot.0', 'log.1'));
+    expect([status, errors]).toEqual([1, [expect.stringContaining('session-secret is corrupt')]]);
+  });
+
   test('fails on data-missing, which repair reports and keeps', async () => {
     writeFileIn(join(dir, 'version-2'), 'data-missing', '');
     const message = expect.stringContaining('data-missing shows that');
