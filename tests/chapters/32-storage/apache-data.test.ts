@@ -6,6 +6,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { sessionPassword } from '#09-session-creation/session-handshake.js';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
 import { recover } from '#32-storage/recovery.js';
 import { copyTree } from '#runtime/node/file-tree.node.js';
@@ -106,7 +107,7 @@ describeWithPeers([peers.apacheServer], 'a data directory', () => {
   test.each<[from: ServerName, to: ServerName]>([
     ['zoowalk', 'apache'],
     ['apache', 'zoowalk'],
-  ])('preserves open sessions from %s to %s', async (from, to) => {
+  ])("preserves open sessions from %s to %s, under Apache's passwords", async (from, to) => {
     await using first = await startOnDataDir(from, null, SNAP_COUNT);
     using before = await openSession(first.port, { timeoutMs: 40_000 });
     await createNode(before, '/mine', { flags: CreateMode.ephemeral });
@@ -114,14 +115,18 @@ describeWithPeers([peers.apacheServer], 'a data directory', () => {
     await first.kill('SIGKILL');
 
     await using second = await startOnDataDir(to, first.dataDir, SNAP_COUNT);
-    using after = await openSession(second.port, { sessionId: before.id, password: before.password });
+    if (from === 'zoowalk') {
+      const withSecret = openSession(second.port, { sessionId: before.id, password: before.password });
+      await expect(withSecret).rejects.toThrow('the session has expired');
+    }
+    using after = await openSession(second.port, { sessionId: before.id, password: sessionPassword(before.id) });
     expect(after.id).toBe(before.id);
     expect((await exists(after, '/mine'))?.ephemeralOwner).toBe(before.id);
-    using idleAgain = await openSession(second.port, { sessionId: idle.id, password: idle.password });
+    using idleAgain = await openSession(second.port, { sessionId: idle.id, password: sessionPassword(idle.id) });
     expect(idleAgain.id).toBe(idle.id);
     await after.close();
     expect(await exists(idleAgain, '/mine')).toBeNull();
-    const refused = openSession(second.port, { sessionId: before.id, password: before.password });
+    const refused = openSession(second.port, { sessionId: before.id, password: after.password });
     await expect(refused).rejects.toThrow('the session has expired');
     proves('SE-06', 'SE-20');
   });
