@@ -170,16 +170,14 @@ describe('the Kubernetes manifest', () => {
     const manual = siteText('operations/monitoring.md');
     expect(manual.source).toContain(container.readinessProbe.exec.command.join('\n    - '));
 
-    const stops = [startPod(0)];
-    await eventually('the first pod answers reads', async () =>
-      (await sendFourLetterWord(pods[0]?.port ?? 0, 'srvr').catch(() => '')).includes('Mode: read-only'),
-    );
-    expect(await isReady(0)).toBe(false);
-    for (let ordinal = 1; ordinal < replicas; ordinal++) stops.push(startPod(ordinal));
+    const stops = pods.map((_, ordinal) => startPod(ordinal));
     for (const ordinal of pods.keys()) await eventually(`pod ${ordinal} is ready`, () => isReady(ordinal));
     // Kill two of the three pods, so the third loses its quorum.
     for (const stop of stops.slice(1)) await stop();
-    await eventually('the last pod is no longer ready', async () => !(await isReady(0)));
+    await eventually('the last pod answers reads', async () =>
+      (await sendFourLetterWord(pods[0]?.port ?? 0, 'srvr').catch(() => '')).includes('Mode: read-only'),
+    );
+    expect(await isReady(0)).toBe(false);
   });
 });
 

@@ -114,6 +114,7 @@ describe('openDatabase', () => {
     await expect(swapped).rejects.toThrow(
       'Move all snapshot.* files there, or restore the previous dataLogDir setting.',
     );
+    disk().makeDirectories(LOGS);
     disk().rename(`${SNAPSHOTS}/log.1`, `${LOGS}/log.1`);
     expect((await open()).tree.lastProcessedZxid).toBe(1n);
     proves('TL-12');

@@ -4,18 +4,19 @@
  */
 
 import { Buffer } from 'node:buffer';
-import type {
-  Address,
-  Clock,
-  Connection,
-  ConnectionHandler,
-  Disk,
-  DiskFile,
-  Listener,
-  Log,
-  Network,
-  Timer,
-  World,
+import {
+  type Address,
+  type Clock,
+  type Connection,
+  type ConnectionHandler,
+  type Disk,
+  DiskError,
+  type DiskFile,
+  type Listener,
+  type Log,
+  type Network,
+  type Timer,
+  type World,
 } from '#00-introduction/world.js';
 import { InstantDisk } from '#runtime/instant-disk.js';
 import { SeededRandom } from '#simulator/world/seeded-random.js';
@@ -227,7 +228,8 @@ class MemoryDisk extends InstantDisk implements Disk {
 
   readFile(path: string): Buffer {
     const content = this.files.get(path);
-    return content ? content.bytes.subarray(0, content.sizeBytes) : Buffer.alloc(0);
+    if (!content) throw new DiskError('ENOENT', path);
+    return content.bytes.subarray(0, content.sizeBytes);
   }
 
   rename(from: string, to: string): void {

@@ -2,8 +2,9 @@
  * A local test ensemble with its own ports and data directories. Each member can be an Apache or Zoowalk process, and
  * can be started, killed and restarted in any order.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { INITIALIZE_FILE } from '#08-cluster-startup/extensions/missing-data.js';
 import { QuorumMaj } from '#14-leader-election/quorum-maj.js';
 import type { PeerRole, QuorumServer } from '#14-leader-election/servers/quorum-server.js';
 import { serverId } from '#14-leader-election/servers/server-id.js';
@@ -103,6 +104,13 @@ export class EnsembleUnderTest implements AsyncDisposable {
     const member = this.members.get(id);
     if (!member) throw new Error(`the ensemble has no member ${id}`);
     return member;
+  }
+
+  /** Lets a member vote at its next start even without data, as an operator can. */
+  initialize(id: number): void {
+    const { dataDir } = this.member(id);
+    mkdirSync(dataDir, { recursive: true });
+    writeFileSync(join(dataDir, INITIALIZE_FILE), '');
   }
 
   /** Returns a member's zoo.cfg settings, except its client port and data directory. */

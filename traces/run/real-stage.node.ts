@@ -113,6 +113,10 @@ export class RealStage implements Stage, AsyncDisposable {
     });
   }
 
+  initialize(id: number): void {
+    this.ensemble.initialize(id);
+  }
+
   async untilServing(...ids: readonly number[]): Promise<void> {
     for (const id of ids)
       await this.until(`${nameOf(id)} serves`, async () => (await this.ensemble.modeOf(id)) !== null);

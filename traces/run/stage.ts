@@ -10,6 +10,8 @@ export interface Stage {
 
   /** Starts a server on its existing data, and does not wait for it. */
   start(id: number): Promise<void>;
+  /** Lets an empty server help to elect one that has data. Apache's does so anyway. */
+  initialize(id: number): void;
   untilServing(...ids: readonly number[]): Promise<void>;
   /** Starts all servers but the joining ones, and waits until they serve. The voter with the highest ID leads. */
   startAll(): Promise<void>;

@@ -12,6 +12,7 @@ export default {
     client.send('create /lost');
     await stage.until('zoo3 has logged the write', () => stage.hasLogged(3, '/lost'));
     for (const process of ['client', 3, 2]) await stage.kill(process);
+    stage.initialize(1);
     await stage.start(1);
     await stage.start(2);
     await stage.untilServing(1, 2);

@@ -8,6 +8,7 @@ export default {
     await stage.untilServing(1, 3);
     await (await stage.connect(3)).run('create /config red');
     for (const process of ['client', 1, 3]) await stage.kill(process);
+    stage.initialize(2);
     await stage.record();
     await stage.start(1);
     await stage.start(2);

@@ -1,7 +1,7 @@
 /**
  * The election that a server runs: `FastLeaderElection` with the special cases in this folder. None of them relaxes Zab,
  * because the winner still needs a quorum in discovery, which checks its history again. Apache's election also adopts a newer
- * configuration, and handles a lost disk, the oracle and a voter that is looking again. The other cases are Zoowalk's own.
+ * configuration, and handles a server without a vote, the oracle and a voter that is looking again. The other cases are Zoowalk's own.
  */
 import type { ServerId } from '#14-leader-election/servers/server-id.js';
 import type { Vote } from '#14-leader-election/vote.js';

@@ -47,9 +47,8 @@ export const lossError = ({ logDirectory }: DataDirectories, reasons: readonly s
 export const noLogDirectoryError = ({ snapshotDirectory, logDirectory }: DataDirectories): RecoveryError =>
   new RecoveryError(
     `${logDirectory} does not exist, but ${snapshotDirectory} has snapshots, so the transactions after them are missing. ` +
-      'Mount the disk of dataLogDir, or correct that setting. To start from the newest snapshot alone, move the others ' +
-      'away and create the directory. If this server belongs to an otherwise healthy ensemble, move all of them aside ' +
-      'with their version-2 directory instead.',
+      'Mount the disk of dataLogDir, or correct that setting. If the logs are lost, move the snapshot directory aside, ' +
+      'and let a member sync from its leader or restore a backup. If the snapshot is a backup without logs, create the log directory.',
   );
 
 export const incompleteFuzzySnapshotError = ({ snapshotDirectory, logDirectory }: DataDirectories): RecoveryError =>

@@ -65,9 +65,10 @@ async function check(data: string, directories: DataDirectories, json: boolean, 
   rejectUnusableData(frozen, database);
   // A directory does not say what kind of server uses it, so it gets the checks of both.
   const mayBeStandalone = !isConfigFile || isStandalone(data);
+  const mayBeMember = !isConfigFile || !mayBeStandalone;
+  // The constructor reads the file, and throws if it is corrupt.
   if (mayBeStandalone) new SessionSecret(world, config.dataDir);
-  if (!isConfigFile || !mayBeStandalone)
-    loadEpochs({ ...world, log: SILENT_LOG }, snapshotDirectory, database.lastAppendedZxid);
+  if (mayBeMember) loadEpochs({ ...world, log: SILENT_LOG }, snapshotDirectory, database.lastAppendedZxid);
 }
 
 function formatResult({ tree, stats, atStartup, divergence }: Database, json: boolean): string {

@@ -42,9 +42,10 @@ export class RealNetwork implements Network {
 
   async listen(address: Address, accept: (connection: Connection) => void, backlog?: number): Promise<Listener> {
     const server = net.createServer({ noDelay: true }, this.createAcceptor(accept));
-    const close = await bindServer(server, address, this.log, backlog).catch((error: Error) =>
-      Promise.reject(toNetworkError(`cannot listen on ${formatAddress(address)}`, error)),
-    );
+    const close = await bindServer(server, address, this.log, backlog).catch((error: Error) => {
+      // An invalid port is the caller's bug, and not a network failure.
+      throw error instanceof RangeError ? error : toNetworkError(`cannot listen on ${formatAddress(address)}`, error);
+    });
     server.on('error', (error) => this.log.warn(`cannot accept a connection on ${formatAddress(address)}`, error));
     const bound = server.address() as net.AddressInfo;
     return { address: { host: normalizeHost(bound.address), port: bound.port }, close: async () => close() };

@@ -54,8 +54,8 @@ export const fuzzySnapshot: ServerStory = {
     await wait(0);
     zoo.machine.restart();
     if (choice('transaction log') === 'deleted') {
-      removeLogs(zoo);
-      narrate('server', 'An operator deletes the transaction log.', LOG_DELETED);
+      keepOnlySnapshot(zoo);
+      narrate('server', 'An operator deletes the transaction log, and keeps only the snapshot.', LOG_DELETED);
     }
     await zoo.start();
     const w2 = await connect('w2');
@@ -95,10 +95,12 @@ function formatSnapshotOrders(zoo: SimulatedServer): string {
   return NODES.map((name) => `${name}=${orders.get(name) ?? 'nothing'}`).join(' and ');
 }
 
-/** Simulates an operator who deletes the logs by mistake. */
-function removeLogs(zoo: SimulatedServer): void {
+/** Zoowalk refuses a fuzzy snapshot without its log, so this operator also gives it the name of a restored backup. */
+function keepOnlySnapshot(zoo: SimulatedServer): void {
   const { disk } = zoo.machine.world;
-  const dir = `${zoo.config.dataLogDir}/${VERSION_DIR}`;
+  const dir = `${zoo.config.dataDir}/${VERSION_DIR}`;
   for (const { name } of sortLogNames(disk.list(dir))) disk.remove(`${dir}/${name}`);
+  const [newest] = sortSnapshotNames(disk.list(dir));
+  disk.rename(`${dir}/${newest?.name}`, `${dir}/snapshot.0`);
   disk.syncDirectory(dir);
 }

@@ -21,6 +21,7 @@ test('a SNAP that takes longer than initLimit and syncLimit together completes a
 
   // 3 MB take 5 seconds, and the limits add up to 4.
   network.throttleLearner(1, 600_000);
+  zoo.initialize(1);
   const follower = await zoo.startZoowalk(1);
   await zoo.waitUntilServing();
   expect(follower.logText().match(/receiving a snapshot/g)).toHaveLength(1);

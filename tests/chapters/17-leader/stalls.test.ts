@@ -209,6 +209,7 @@ describe('a transfer that takes longer than initLimit but makes progress', () =>
     if (kind === 'SNAP') behind.machine.disk.replace();
     for (let i = 0; i < 100; i++) await zoo.settle(client.create(`/${i}`, MEGABYTE.subarray(0, 100_000)));
     if (isNeededForQuorum) other.kill();
+    if (isNeededForQuorum && kind === 'SNAP') behind.initialize();
 
     // 64 KiB per 200 ms: the 10 MB take about 30 s, and initLimit and syncLimit add up to 20 s.
     zoo.simulation.network.conditions.latencyMs = [200, 200];

@@ -165,7 +165,7 @@ test('the outcome of startup after each kind of log corruption', async () => {
     );
     const output = (startupError ?? zoo.machine.logEntries[logged]?.message ?? '')
       .replace(`${LOG}: `, '')
-      .split(';')[0];
+      .split(/;|\. If /)[0];
     rows.push([
       description,
       `${startupError === null ? 'The server starts and logs' : 'The server refuses to start and reports'} "${output}"`,

@@ -212,7 +212,8 @@ describe.each(['reset', 'expiry'] as const)("during and after a caller's fault (
 /** @returns a function that restarts the server on the files that it has now */
 function backUp(zoo: FaultyServer, isEmpty: boolean): () => Promise<void> {
   const { machine } = zoo;
-  const files = isEmpty ? [] : zoo.dataFiles().map(({ path }) => ({ path, bytes: machine.disk.currentBytes(path) }));
+  const paths = [...zoo.dataFiles().map(({ path }) => path), `${zoo.config.dataDir}/session-secret`];
+  const files = isEmpty ? [] : paths.map((path) => ({ path, bytes: machine.disk.currentBytes(path) }));
   return () => {
     zoo.kill();
     machine.disk.replace();

@@ -2,7 +2,7 @@
  * Kills a real server process repeatedly under load. Every acknowledged write must survive, and unacknowledged writes
  * must be applied atomically and in order, or not at all. Also tests graceful shutdown.
  */
-import { readdirSync, statSync, watch, writeFileSync } from 'node:fs';
+import { readdirSync, rmSync, statSync, watch, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { parseLogName, parseSnapshotName } from '#20-data-files/file-names.js';
@@ -178,6 +178,7 @@ describe('a second server', () => {
     expect(filesAndSizes()).toEqual(before);
     await createNode(session, '/after');
     await first.kill();
+    rmSync(join(dataDir, 'version-2', 'log.fff'));
     await using restarted = await start();
     using reader = await openSession(restarted.port);
     const { children } = await reader.ok('getChildren', { path: '/', watch: false });

@@ -153,6 +153,18 @@ test("after a restart, the leader's newest snapshot alone has all the data", asy
   expect(await zoo.counts()).toEqual([10, 10, 10]);
 });
 
+test('a standalone server grows into an ensemble', async () => {
+  await using zoo = await operate();
+  {
+    await using server = await startZoowalkProcess({ dataDir: zoo.member(1).dataDir });
+    await create(server.port, 'alone', 3);
+  }
+  zoo.initialize(2);
+  expect(await zoo.startAll([1, 2])).toBe(1);
+  await zoo.startAll([3]);
+  expect(await zoo.counts()).toEqual([3, 3, 3]);
+});
+
 test('a standalone server has a current snapshot as soon as it serves, also of a large tree', async () => {
   await using zoo = await operate();
   const { dataDir } = zoo.member(1);
@@ -186,6 +198,7 @@ test.each(['true', 'false'])("a restore continues after the backup's last zxid (
   expect((await zoo.command(follower, 'restore', backup)).status).toBe(409);
   await create(zoo.port(follower), 'after', 1);
   await zoo.killAll([1, 2]);
+  zoo.initialize(3);
   await zoo.startAll([follower, 3]);
   expect(await countZnodes(zoo.port(3))).toBe(5);
 });
@@ -327,6 +340,7 @@ describeWithPeers([peers.apacheServer], "after and beside Apache's server", () =
     await create(zoo.port(1), 'grüße', 3, 'data');
     await expectNoAlarm();
     await zoo.killAll([1, 2]);
+    zoo.initialize(3);
     await zoo.startAll([1, 3]);
     await expectNoAlarm();
     proves('DG-8');

@@ -142,7 +142,7 @@ test('npx zoowalk server accepts connections, and stops when npx is terminated',
     let printed = '';
     child.stdout?.on('data', (text) => {
       printed += text;
-      const found = /localhost:(\d+)/.exec(printed);
+      const found = /127\.0\.0\.1:(\d+)/.exec(printed);
       if (found) resolve(Number(found[1]));
     });
     void exited.then(() => reject(new Error(`npx exited:\n${printed}`)));
