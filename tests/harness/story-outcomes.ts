@@ -110,7 +110,12 @@ export async function recoverEnsemble(zoo: SimulatedEnsemble, first: readonly nu
       network.heal();
       for (const member of members) if (member.peer === null) member.start().catch(() => {});
       await zoo.simulation.runUntil(() => isServing() || hasFault(), { withinMs: RECOVERY_MS });
-      if (zoo.failure) throw zoo.failure;
+      // A bug's story can leave a gap in a log. The operator then lets that server start over.
+      const refused = members.find(({ failure }) => failure?.message.includes('the digests show that'));
+      if (!refused && zoo.failure) throw zoo.failure;
+      refused?.crash();
+      refused?.machine.disk.replace();
+      refused?.initialize();
     }
   }
   return readLogs(zoo.members.map(({ machine }) => machine.disk));

@@ -39,7 +39,6 @@ function staleLeaderFaults(server: number): EnsembleFault[] {
   ]);
 }
 
-const NO_COMMIT_LOST = 'nothing-committed-is-lost';
 const COMMITS_ON_DISK = 'a-quorum-of-disks-holds-every-commit';
 const EPOCH_ON_DISK = 'a-quorum-of-disks-holds-the-epoch';
 const ACKS_ON_DISK = 'counted-acks-are-on-disk';
@@ -264,7 +263,7 @@ export const ENSEMBLE_DEFECTS: readonly EnsembleDefect[] = [
         { kind: 'crash the leader', atMs: 9000, forMs: 12_000 },
       ],
     },
-    caughtBy: [TOTAL_ORDER, NO_COMMIT_LOST, REPLICAS_CONVERGE],
+    caughtBy: ['a-diff-ends-at-the-last-commit'],
     roles: defectiveRoles({
       overrides: ({ database, onEpochEstablished }) => {
         let isServing = false;

@@ -48,6 +48,8 @@ export const fuzzySnapshot: ServerStory = {
     ]);
     await snapshot.finished;
     narrate('server', `The finished snapshot contains ${formatSnapshotOrders(zoo)}.`, SNAPSHOT_FINISHED);
+    // The server would otherwise keep refusing w1, which has seen a later zxid than that of the renamed snapshot.
+    if (choice('transaction log') === 'deleted') await w1.close();
     // These waits give the snapshot and the outage frames of their own.
     await wait(0);
     zoo.crash();

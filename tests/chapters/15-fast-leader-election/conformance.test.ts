@@ -15,6 +15,7 @@ import { connectRaw, framed, type RawConnection } from '#tests/clients/raw-conne
 import { describeReleases, describeServers, type ServerUnderTest } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { testDirectory, writeFileIn } from '#tests/harness/temp-directories.node.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
 
@@ -363,7 +364,10 @@ async function startLookingServer(
   for (const [id, { quorum, election }] of ports) {
     config[`server.${id}`] = `${HOST}:${quorum}:${election}:${id === 4 ? 'observer' : 'participant'}`;
   }
-  const options = { config, myId: 2 };
+  // Without this file, an empty Zoowalk server would wait for every voter (ED-17).
+  const dataDir = testDirectory();
+  writeFileIn(dataDir, 'initialize', '');
+  const options = { config, dataDir, myId: 2 };
   const server =
     name === 'apache'
       ? await startApacheServer({ ...options, release, ready: 'running' })

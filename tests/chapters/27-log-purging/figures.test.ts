@@ -72,9 +72,11 @@ async function recoverWithout(isDeleted: (name: string, newest: readonly string[
   );
 }
 
-test('only deleting all the logs loses writes without an error', async () => {
+test('only deleting all the logs loses writes, and Zoowalk refuses that unless a single snapshot remains', async () => {
   const lastWrite = `batch=${WRITES - 1}`;
-  const recovered = await recoverWithout((name) => name.startsWith('log'));
+  expect(await recoverWithout((name) => name.startsWith('log'))).toBeNull();
+  // Apache's server loads the newest snapshot, whatever else the directory has.
+  const recovered = await recoverWithout((name, [snapshot]) => name !== snapshot);
   TEXT.says`after a snapshot. \`w1\` reads \`${recovered ?? undefined}\``;
   expect(recovered).not.toBe(lastWrite);
   expect(await recoverWithout((name) => name.startsWith('snapshot'))).toBeNull();
