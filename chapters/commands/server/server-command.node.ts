@@ -21,12 +21,14 @@ import { createClientNetworks } from '#08-cluster-startup/network/secure-network
 import { createSecuredPeer } from '#08-cluster-startup/network/secured-peer.node.js';
 import type { QuorumPeer } from '#08-cluster-startup/quorum-peer.js';
 import { isQuorumKey } from '#14-leader-election/quorum-config.js';
+import { TxnLogError } from '#20-data-files/io/txn-log-error.js';
 import { DEFAULT_ADMIN_PORT } from '#26-monitoring/admin/admin-address.js';
 import { startAdminServer } from '#26-monitoring/admin/admin-server.node.js';
 import { createFourLetterWords } from '#26-monitoring/four-letter-words/command-table.js';
 import { monitorMemory } from '#26-monitoring/memory/memory-monitor.node.js';
 import { startMetricsServer } from '#26-monitoring/prometheus/metrics-server.node.js';
 import { processView } from '#26-monitoring/sources/process-view.node.js';
+import { RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { ExitCode } from '#commands/exit-code.js';
 import { loadJvmProperties } from '#commands/jvm-environment.node.js';
 import { startWithDataDirLock } from '#commands/server/data-dir-lock.node.js';
@@ -282,6 +284,8 @@ function reportStartupFailure(error: unknown, log: Log, printError: StartupRepor
     printError(`${error.message}${advice}`);
     return ExitCode.unexpectedError;
   }
-  log.error('the server failed to start', error);
+  // These messages name the way out, which a stack trace would bury.
+  if (error instanceof RecoveryError || error instanceof TxnLogError) printError(error.message);
+  else log.error('the server failed to start', error);
   return ExitCode.unexpectedError;
 }

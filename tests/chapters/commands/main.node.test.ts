@@ -165,6 +165,15 @@ describe('a startup failure prints one line and sets the exit code', { timeout: 
     expect(result).toMatchObject({ exitCode, stdout: '', stderr: expect.stringMatching(message) });
   });
 
+  test('data files that show a loss', async () => {
+    mkdirSync(join(dir, 'data/version-2'), { recursive: true });
+    writeFileSync(join(dir, 'data/version-2/log.1.fixed'), 'x');
+    const stderr = expect.stringMatching(
+      /^.+ log\.1\.fixed is ignored because of its name\. Rename it to log\.1,.+\n$/,
+    );
+    expect(await zoowalk('server', '-DclientPort=0', '-DdataDir=data')).toMatchObject({ exitCode: 1, stderr });
+  });
+
   test('a client port that is in use', async () => {
     const other = createServer();
     const port = await new Promise<number>((resolve) => {
