@@ -1,9 +1,11 @@
 /** An ensemble as its operator sees it: which members exist, which server each one runs, and where its files and ports are. */
-import { mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { generateDigest } from '#03-acl/auth-providers.js';
+import { INITIALIZE_FILE } from '#08-cluster-startup/extensions/missing-data.js';
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
+import { DATA_MISSING_FILE } from '#32-storage/startup/data-missing.js';
 import { removeTree } from '#runtime/node/file-tree.node.js';
 import { freePort } from '#runtime/node/free-port.node.js';
 import { openSession, type RawSession, type SessionOptions } from '#tests/clients/raw-session.node.js';
@@ -121,6 +123,13 @@ export class Deployment implements AsyncDisposable {
     if (ids.some((id) => !this.members.includes(id)))
       throw new SequenceError(`member ${SPARE} needs the add step first`);
     const electors = ids.filter((_, index) => !this.isQuorum([...this.running, ...ids.slice(0, index)]));
+    // As the manual says, an empty member that completes a survivor's quorum needs this file.
+    if ([...this.running, ...electors].some((id) => !this.isEmpty(id))) {
+      for (const id of electors.filter((each) => this.isEmpty(each))) {
+        mkdirSync(this.logDirectory(id), { recursive: true });
+        writeFileSync(join(this.logDirectory(id), '..', INITIALIZE_FILE), '');
+      }
+    }
     for (const group of [electors, ids.slice(electors.length)]) {
       const launches = group.map((id) => this.launch(id));
       // If one fails, the others must not be left starting in the background.
@@ -128,6 +137,12 @@ export class Deployment implements AsyncDisposable {
       await Promise.all(launches);
       if (this.hasQuorum) await this.waitForLeader();
     }
+  }
+
+  private isEmpty(id: number): boolean {
+    const directory = this.snapshotDirectory(id);
+    const names = existsSync(directory) ? readdirSync(directory) : [];
+    return names.length === 0 || names.includes(DATA_MISSING_FILE);
   }
 
   async stop(ids: readonly number[], signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
