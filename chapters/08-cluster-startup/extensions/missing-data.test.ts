@@ -72,7 +72,10 @@ describe('an empty member', () => {
 
   test('elects no empty leader either, once it has heard of a history', async () => {
     const zoo = await loseDisks([2, 3, 4], [], { participants: 5 });
-    await start(zoo, 1, 2, 3, 4);
+    await zoo.settle(Promise.all([2, 3, 4].map((id) => zoo.member(id).start())));
+    // They have a quorum by now, and are waiting for a better vote.
+    await zoo.simulation.runFor(100);
+    await start(zoo, 1);
     expect(zoo.leaders).toEqual([]);
   });
 
