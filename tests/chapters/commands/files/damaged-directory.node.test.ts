@@ -193,5 +193,7 @@ test.each<Setup>([
   });
   await fc.assert(property, { numRuns: isExhaustive ? 500 : 100 });
   const expected = ['refused', 'exact', 'not exact', ...(setup.allowsTtl ? ['started'] : [])];
+  // Only this setup reaches damage with which a server starts and warns.
+  if (setup.allowsTtl && setup.isMember && setup.hasDigests) expected.push('warned');
   expect([...outcomes]).toEqual(expect.arrayContaining(expected));
 });
