@@ -264,6 +264,14 @@ test('unreadable nodes and their descendants are omitted', async () => {
   expect([...cache.keys()]).toEqual(['/app', '/app/open']);
 });
 
+test('an unreadable root is an error, not an empty cache', async () => {
+  const opening = setUp({}, async (client) => {
+    client.addAuthInfo('digest', 'owner:secret');
+    await client.create('/app', '', { acl: CREATOR_ALL_ACL });
+  });
+  await expect(opening).rejects.toMatchObject({ code: ErrorCode.NoAuth, path: '/app' });
+});
+
 test('a first child created during a disconnect is found after the reconnect', async () => {
   const { zoo, writer, reader, cache } = await setUp({}, (client) => client.ensurePath('/app/a'));
   zoo.simulation.network.breakConnections('reader', 'server');
@@ -290,6 +298,7 @@ test('an oversized reply stops the cache and fails its changes loops', async () 
   await zoo.simulation.runFor(60_000);
   const tooLong = /^ConnectionLoss for \/app\/a: the reply is 100\d\d bytes, but the client accepts at most 10000/;
   expect(copy.end).toMatch(tooLong);
+  expect(() => cache.get('/app/a')).toThrow(tooLong);
   // Only one connection was lost, so the cache did not retry.
   expect(warnings).toEqual([expect.stringContaining('10088 bytes'), 'a cache stopped updating after an error']);
   await expect(zoo.settle(openCache(reader, '/app'))).rejects.toThrow(tooLong);

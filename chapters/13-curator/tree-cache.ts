@@ -1,6 +1,7 @@
 /** An in-memory cache of a subtree that stays in sync with the server, with a Map view and a stream of changes. */
 
-import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
+import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { InvalidArgumentError, OperationError } from '#10-client-cnxn/client-errors.js';
 import {
   applyCallLimits,
   CALL_OPTIONS,
@@ -20,6 +21,7 @@ import {
 import { type Subtree, TreeReader } from '#13-curator/cache/tree-reader.js';
 import { CachedTree, type TreeSource } from '#13-curator/cached-tree.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
+import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { sleep } from '#13-curator/retry.js';
 import { Emitter } from '#runtime/emitter.js';
 import { aBoolean, integerInRange, type OptionSchema } from '#runtime/option-validation.js';
@@ -47,6 +49,8 @@ const CACHE_OPTIONS: OptionSchema<CacheOptions> = {
 /** The maximum jittered backoff before failed reads are retried. */
 const MAX_BACKOFF_MS = 100;
 
+const STOPPED = 'this copy is closed or its session has ended; to outlive an expiry, connect with renewSession';
+
 /**
  * Opens a cache of a node and its descendants, which a watch keeps up to date. The node does not have to exist yet.
  * @returns the cache, once its initial contents have been loaded
@@ -56,8 +60,8 @@ const MAX_BACKOFF_MS = 100;
  * const address = services.get('/services/billing')?.data?.toString();
  * ```
  * @throws {InvalidArgumentError} (as a rejection) if the path or an option is invalid
- * @throws {OperationError} SessionExpired, AuthFailed or RequestTimeout; ConnectionLoss if a reply exceeds the client's
- * `maxFrameBytes`
+ * @throws {OperationError} SessionExpired, AuthFailed or RequestTimeout; NoAuth if the client may not read `path`;
+ * ConnectionLoss if a reply exceeds the client's `maxFrameBytes`
  */
 export async function openCache(client: ZooKeeper, path: string, options: CacheOptions = {}): Promise<TreeCache> {
   checkOptions('openCache options', options, CACHE_OPTIONS);
@@ -70,8 +74,8 @@ export async function openCache(client: ZooKeeper, path: string, options: CacheO
  * A read-only Map from paths to nodes that mirrors a subtree on the server. Use `openCache` to create one.
  *
  * The cache is eventually consistent: it can lag behind the server, even for this client's own writes, and it catches
- * up after a reconnect. With `renewSession`, it does the same in each new session. When the last session ends, it keeps
- * its last contents. Nodes that the client is not allowed to read are omitted, along with their descendants.
+ * up after a reconnect. With `renewSession`, it does the same in each new session. Once it is closed or its last
+ * session has ended, every read throws. It omits the descendants that the client may not read, and those below them.
  *
  * `CacheEvents` lists the events of `on`.
  *
@@ -124,36 +128,58 @@ export class TreeCache extends Emitter<CacheEvents> implements Nodes {
     }
   }
 
+  /**
+   * Asks the client too, because the refresh loop notices the end of the last session later than the application can.
+   * @internal
+   */
+  get isStopped(): boolean {
+    return this.stopController.signal.aborted || (this.sessions.status === 'lost' && !this.sessions.willRenew);
+  }
+
+  /** @internal */
+  throwIfStopped(): void {
+    if (!this.isStopped) return;
+    if (this.failure && !hasErrorCode(this.failure, ErrorCode.SessionExpired)) throw this.failure;
+    const read = { operation: 'read', path: this.subtree.root, isSent: false, outcome: 'notDone' } as const;
+    throw new OperationError(ErrorCode.SessionExpired, read, STOPPED);
+  }
+
+  private get nodes(): Nodes {
+    this.throwIfStopped();
+    return this.tree.nodes;
+  }
+
   // --------------------------------------------------------------------------------------------- ReadonlyMap
 
   get size(): number {
-    return this.tree.nodes.size;
+    return this.nodes.size;
   }
 
   get(path: string): CachedNode | undefined {
-    return this.tree.nodes.get(path);
+    return this.nodes.get(path);
   }
 
   has(path: string): boolean {
-    return this.tree.nodes.has(path);
+    return this.nodes.has(path);
   }
 
   /** The names (not the paths) of a node's cached children, in no particular order. */
   children(path: string): string[] {
+    this.throwIfStopped();
     return Array.from(this.tree.childrenOf(path), (child) => child.slice(child.lastIndexOf('/') + 1));
   }
 
   /** Iterates over the cached nodes, with parents before their children. */
   entries(): ReturnType<Nodes['entries']> {
-    return this.tree.nodes.entries();
+    return this.nodes.entries();
   }
 
   keys(): ReturnType<Nodes['keys']> {
-    return this.tree.nodes.keys();
+    return this.nodes.keys();
   }
 
   values(): ReturnType<Nodes['values']> {
-    return this.tree.nodes.values();
+    return this.nodes.values();
   }
 
   [Symbol.iterator](): ReturnType<Nodes['entries']> {
@@ -178,12 +204,12 @@ export class TreeCache extends Emitter<CacheEvents> implements Nodes {
    * }
    * ```
    * @param limits end the loop with an `AbortError` or RequestTimeout; the cache stays open
-   * @throws {OperationError} (from the loop) the error that stopped the cache: SessionExpired, AuthFailed, or
+   * @throws {OperationError} (from the loop) the error that stopped the cache: SessionExpired, AuthFailed, NoAuth, or
    * ConnectionLoss for a reply that exceeds the client's `maxFrameBytes`
    */
   async *changes(limits: CallOptions = {}): AsyncGenerator<CacheChange, void, void> {
     checkOptions('changes options', limits, CALL_OPTIONS);
-    const subscriber = new CacheChangeBuffer(this.tree.nodes);
+    const subscriber = new CacheChangeBuffer(this.nodes);
     const call = this.subscribe(subscriber, limits);
     try {
       for (;;) {
@@ -191,7 +217,7 @@ export class TreeCache extends Emitter<CacheEvents> implements Nodes {
         for (const change of changes) if (!call.error) yield change;
         if (call.error) throw call.error;
         if (changes.length > 0) continue;
-        if (this.failure) throw this.failure;
+        if (this.failure) this.throwIfStopped();
         if (this.stopController.signal.aborted) return;
         await subscriber.waitForWake();
       }
@@ -200,7 +226,7 @@ export class TreeCache extends Emitter<CacheEvents> implements Nodes {
     }
   }
 
-  /** Stops updating the cache, removes its watch, and ends its `changes` loops. The client stays open. */
+  /** Removes the cache's watch and ends its `changes` loops. Later reads throw. The client stays open. */
   close(): void {
     this.terminate(null);
   }
@@ -242,7 +268,7 @@ export class TreeCache extends Emitter<CacheEvents> implements Nodes {
     if (stopController.signal.aborted) return;
     stopController.abort(error ?? undefined);
     this.failure = sessions.state === 'Closed' ? null : error;
-    // An application that only does lookups would not notice otherwise. The client itself reports a lost session.
+    // The client itself reports a lost session.
     if (error && sessions.status !== 'lost') sessions.world.log.warn('a cache stopped updating after an error', error);
     this.reader?.close();
     this.wake();

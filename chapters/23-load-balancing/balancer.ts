@@ -73,6 +73,11 @@ const BALANCED_CALL_OPTIONS: OptionSchema<BalancedCallOptions> = {
 
 /** Distributes calls among the instances of a service, and temporarily skips instances that fail. Returned by `ServiceDiscovery.find`. */
 export class Balancer extends Emitter<BalancerEvents> implements AsyncDisposable {
+  /**
+   * Throws once the list that feeds this balancer has stopped updating.
+   * @internal
+   */
+  checkSource: () => unknown = () => {};
   private readonly world: Pick<World, 'clock'>;
   private isClosed = false;
   private readonly pool: InstancePool;
@@ -92,6 +97,7 @@ export class Balancer extends Emitter<BalancerEvents> implements AsyncDisposable
 
   /** The enabled instances, including those in cooldown. */
   get instances(): ServiceInstance[] {
+    this.checkSource();
     return this.pool.all.map(({ instance }) => instance);
   }
 
@@ -104,7 +110,7 @@ export class Balancer extends Emitter<BalancerEvents> implements AsyncDisposable
     this.emit('change', instances);
   }
 
-  /** Stops watching the service. Calls keep using the last list. Idempotent. */
+  /** Stops watching the service, after which a balancer from `find` refuses new calls. Idempotent. */
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;
@@ -129,6 +135,7 @@ export class Balancer extends Emitter<BalancerEvents> implements AsyncDisposable
    * ```
    * @throws the error from the last attempt
    * @throws {NoInstanceError} if the service has no instances
+   * @throws {OperationError} if the balancer comes from `find`, and is closed or its client's last session has ended
    */
   async call<T>(run: BalancedCall<T>, options: BalancedCallOptions = {}): Promise<T> {
     checkArgument('run', run, aFunction);
@@ -136,6 +143,7 @@ export class Balancer extends Emitter<BalancerEvents> implements AsyncDisposable
     const { key, maxAttempts = 1 } = options;
     return withinLimits(this.world, CALL, options, async (signal) => {
       for (let attempt = 1; ; attempt++) {
+        this.checkSource();
         const member = this.pool.next(key);
         try {
           return await this.pool.call(member, signal ? (instance) => runUntilAborted(run, instance, signal) : run);

@@ -25,7 +25,10 @@ export class ServiceCache extends CachedList<ServiceInstance> implements AsyncDi
     super(cache, { list: () => listInstances(cache, directory), isSame }, log);
   }
 
-  /** The registered instances, including the disabled ones, sorted by ID. */
+  /**
+   * The registered instances, including the disabled ones, sorted by ID.
+   * @throws {OperationError} after `close`, or once the client's last session has ended
+   */
   get instances(): readonly ServiceInstance[] {
     return this.items;
   }

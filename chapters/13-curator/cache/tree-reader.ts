@@ -9,7 +9,7 @@
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
-import { isTransientError } from '#10-client-cnxn/client-errors.js';
+import { isTransientError, type OperationError } from '#10-client-cnxn/client-errors.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CachedNode } from '#13-curator/cache/cache-changes.js';
@@ -172,7 +172,7 @@ export class TreeReader implements TreeSource {
     else await new Promise<void>((resolve) => this.waiters.push(resolve));
     const { connectionGeneration } = this;
     const result = await (this.isClosed ? Promise.resolve(undefined) : request())
-      .catch(mapReadError)
+      .catch((error: unknown) => mapReadError(error, this.subtree.root))
       .finally(() => this.releasePermit());
     const isCurrent = connectionGeneration === this.connectionGeneration && !this.isClosed;
     return result !== undefined && isCurrent ? result : this.readAgain();
@@ -185,8 +185,10 @@ export class TreeReader implements TreeSource {
   }
 }
 
-function mapReadError(error: unknown): null | undefined {
-  if (hasErrorCode(error, ErrorCode.NoNode) || hasErrorCode(error, ErrorCode.NoAuth)) return null;
+/** An unreadable root is an error, because an empty cache would claim that the whole subtree does not exist. */
+function mapReadError(error: unknown, root: string): null | undefined {
+  if (hasErrorCode(error, ErrorCode.NoNode)) return null;
+  if (hasErrorCode(error, ErrorCode.NoAuth) && (error as OperationError).path !== root) return null;
   if (isTransientError(error)) return undefined;
   throw error;
 }

@@ -15,7 +15,7 @@ export interface ListEvents<Item> {
   change: [items: readonly Item[]];
   /** The list has stopped updating because of an error, such as the end of the last session. `close` follows. */
   error: [error: Error];
-  /** The list has stopped updating. */
+  /** The list has stopped updating, and reading it throws. */
   close: [];
 }
 
@@ -29,11 +29,8 @@ interface ListSource<Item> {
 export class CachedList<Item extends { readonly id: string }> extends Emitter<ListEvents<Item>> {
   /** @internal */
   protected readonly cache: TreeCache;
-  /**
-   * Sorted by ID, so that all processes have the same list.
-   * @internal
-   */
-  protected items: readonly Item[] = [];
+  /** Sorted by ID, so that all processes have the same list. */
+  private list: readonly Item[] = [];
   private readonly source: ListSource<Item>;
 
   /** @internal */
@@ -48,11 +45,18 @@ export class CachedList<Item extends { readonly id: string }> extends Emitter<Li
   }
 
   /** @internal */
+  protected get items(): readonly Item[] {
+    this.cache.throwIfStopped();
+    return this.list;
+  }
+
+  /** @internal */
   protected recompute(): void {
-    const before = new Map(this.items.map((item) => [item.id, item]));
+    if (this.cache.isStopped) return;
+    const before = new Map(this.list.map((item) => [item.id, item]));
     const after = new Map(this.source.list().map((item) => [item.id, item]));
     const items = [...after.values()].sort((a, b) => (a.id < b.id ? -1 : 1));
-    this.items = items;
+    this.list = items;
     const removed = [...before.values()].filter(({ id }) => !after.has(id));
     const updated = items.filter((item) => {
       const old = before.get(item.id);
