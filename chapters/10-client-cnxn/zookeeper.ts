@@ -230,7 +230,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
   /**
    * Creates a node and any missing ancestors, including the chroot, like `mkdir -p`. New nodes have empty data, and
    * existing nodes are left unchanged. The operation is not atomic.
-   * @param options applied to every node that is created, for example the ACL
+   * @param options `acl` applies to every new node, but `mode` and `ttlMs` only to the last. Ancestors are persistent.
    * @throws {OperationError} NoAuth, NoChildrenForEphemerals
    */
   ensurePath(path: string, options: CreateOptions & CallOptions = {}): Promise<void> {

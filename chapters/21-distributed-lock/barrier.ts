@@ -7,12 +7,12 @@
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
+import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { type CallOptions, pickLimits } from '#10-client-cnxn/requests/call-limits.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { readCurrentStat, syncUnlessReadOnly } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
-import { warnIfPossibleContainer } from '#21-distributed-lock/support/container-warning.js';
 import { untilDeadline, type WaitLimits } from '#21-distributed-lock/support/deadline.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
@@ -45,6 +45,7 @@ export class Barrier {
   /**
    * Sets the barrier, creating missing parents. The node is persistent, so it outlives this client's session.
    * Idempotent. A retry after a lost reply sets the barrier again if another client has removed it meanwhile.
+   * @throws {InvalidArgumentError} (as a rejection) if the node exists and has had children
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {AbortError} if `signal` is aborted
    */
@@ -53,8 +54,9 @@ export class Barrier {
     return this.write('set', limits, async (session, signal, status) => {
       const stat = await readCurrentStat(session, path, signal);
       if (!stat) await trackWrite([status], () => session.ensurePath(path, { signal }));
-      // The barrier's own node has no data either, but it has never had a child.
-      else if (stat.cversion > 0) warnIfPossibleContainer(session.world, path, stat, 'that removes the barrier');
+      // The server would remove a container by itself, and `remove` cannot delete a node with children.
+      else if (stat.cversion > 0)
+        throw new InvalidArgumentError(`${path} has had children; give the barrier a path of its own`);
     });
   }
 
@@ -84,12 +86,16 @@ export class Barrier {
    */
   async wait(limits: CallOptions = {}): Promise<void> {
     const { recipe, writeChain } = this;
+    // Outlives a session, so that the next one can tell a barrier that has been set again.
+    let czxid: bigint | undefined;
     await recipe.wait('wait', limits, async (session, waitLimits) => {
       const { signal } = waitLimits;
       await abortable(writeChain, signal);
       const read = () => Promise.all([syncUnlessReadOnly(session, signal), session.exists(recipe.path, { signal })]);
       const [, stat] = await withRetry(session, read, signal);
-      return stat === null || waitForDeletion(session, recipe.path, waitLimits, stat.czxid);
+      if (stat === null) return true;
+      czxid ??= stat.czxid;
+      return waitForDeletion(session, recipe.path, waitLimits, czxid);
     });
   }
 

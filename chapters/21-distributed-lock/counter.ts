@@ -14,13 +14,14 @@ import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import { checkArgument, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { catchUp } from '#13-curator/retries/catch-up.js';
+import { syncUnlessReadOnly } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
-import { warnIfPossibleContainer } from '#21-distributed-lock/support/container-warning.js';
+import { listChildren } from '#21-distributed-lock/support/contenders.js';
+import { pinNode } from '#21-distributed-lock/support/pin-node.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
-import { writeOnce } from '#21-distributed-lock/support/write-once.js';
+import { MARKER_NAME, writeOnce } from '#21-distributed-lock/support/write-once.js';
 import { integerInRange, type OptionSchema, type OptionValidator } from '#runtime/option-validation.js';
 
 export interface CounterOptions extends RecipeOptions {
@@ -79,6 +80,9 @@ const COUNTER_OPTIONS: OptionSchema<CounterOptions> = { format: FORMAT_OPTION, .
 /** Errors that mean another client changed the node between our read and our write. `Recipe` handles NoNode. */
 const CONFLICT_CODES = [ErrorCode.BadVersion, ErrorCode.NodeExists];
 
+/** More children than this are not all markers, and listing them could exceed the limit on a reply's size. */
+const MAX_MARKERS = 10_000;
+
 interface CounterState {
   readonly value: number;
   /** Null if the node does not exist yet. */
@@ -100,10 +104,12 @@ export class Counter {
   private readonly formatName: CounterFormat;
   /** Resolves when all updates started so far have finished or been aborted. */
   private updateChain: Promise<void> = Promise.resolve();
+  /** Identifies the node whose children have been examined, which is done only once. */
+  private examinedCzxid: bigint | null = null;
 
   /**
    * @param path the counter's znode, created by the first update. Each update briefly adds a child to it, which is used
-   * to detect whether the update was applied. An existing node is used as it is, so it must not be a container.
+   * to detect whether the update was applied. An existing node that may be a container gets a persistent child.
    * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: CounterOptions = {}) {
@@ -114,13 +120,12 @@ export class Counter {
   }
 
   /**
-   * Returns the current value, or 0 if the counter has never been written. The read is served by the client's server
-   * and may be stale.
+   * Returns the current value, or 0 if the counter has never been written.
    * @throws {OperationError} RequestTimeout or SessionExpired
    * @throws {InvalidArgumentError} (as a rejection) if the node's data is not in the configured format
    */
   async value(limits: CallOptions = {}): Promise<number> {
-    return (await this.recipe.run('value', limits, (session, signal) => this.read(session, signal))).value;
+    return (await this.recipe.run('value', limits, (session, signal) => this.read(session, signal, true))).value;
   }
 
   /**
@@ -175,10 +180,7 @@ export class Counter {
         for (;;) {
           let current = await this.read(session, signal);
           // A write proves that the value was current, but a refusal needs a current read.
-          if (!this.isStorable(computeNext(current.value))) {
-            await catchUp(session, signal);
-            current = await this.read(session, signal);
-          }
+          if (!this.isStorable(computeNext(current.value))) current = await this.read(session, signal, true);
           const value = computeNext(current.value);
           if (value === null) return null;
           if (!this.isStorable(value))
@@ -219,9 +221,10 @@ export class Counter {
     return unlock;
   }
 
-  private async read(session: ZooKeeper, signal: AbortSignal): Promise<CounterState> {
-    const read = () => session.getData(this.recipe.path, { signal });
-    const node = await withRetry(session, read, signal).catch(ignoreNoNode);
+  private async read(session: ZooKeeper, signal: AbortSignal, mustBeCurrent = false): Promise<CounterState> {
+    const getData = () => session.getData(this.recipe.path, { signal }).catch(ignoreNoNode);
+    const read = () => Promise.all([mustBeCurrent && syncUnlessReadOnly(session, signal), getData()]);
+    const [, node] = await withRetry(session, read, signal);
     return { value: this.decode(node?.data), stat: node?.stat ?? null };
   }
 
@@ -246,10 +249,19 @@ export class Counter {
     const { path } = this.recipe;
     const data = this.format.write(value);
     if (stat) {
-      warnIfPossibleContainer(session.world, path, stat, 'the counter restarts at 0');
+      if (stat.czxid !== this.examinedCzxid) await this.pin(session, stat, signal);
       return { op: 'setData', path, data, version: stat.version };
     }
     await withRetry(session, () => session.ensurePath(parentOf(path), { signal }), signal);
     return { op: 'create', path, data };
+  }
+
+  private async pin(session: ZooKeeper, stat: Stat, signal: AbortSignal): Promise<void> {
+    const { path } = this.recipe;
+    const names =
+      stat.numChildren > 0 && stat.numChildren <= MAX_MARKERS ? await listChildren(session, path, signal) : [];
+    const isDirectory = stat.numChildren > MAX_MARKERS || names.some((name) => !MARKER_NAME.test(name));
+    await withRetry(session, () => abortable(pinNode(session, path, stat, isDirectory), signal), signal);
+    if (stat.numChildren > 0) this.examinedCzxid = stat.czxid;
   }
 }

@@ -69,7 +69,7 @@ export class Semaphore {
     this.isKazoo = parsed.format === 'kazoo';
     this.mutex = this.isKazoo
       ? fifoSpec(`${path}-${KAZOO_LOCK_NAME}`, KAZOO_LOCK_NAME, [KAZOO_LOCK_NAME], parsed)
-      : fifoSpec(makePath(path, 'locks'), LOCK_NAME, [LOCK_NAME], parsed);
+      : { ...fifoSpec(makePath(path, 'locks'), LOCK_NAME, [LOCK_NAME], parsed), root: path };
     this.leases = {
       ...this.mutex,
       directory: this.isKazoo ? path : makePath(path, 'leases'),

@@ -13,7 +13,7 @@ import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { clientView } from '#21-distributed-lock/support/client-view.js';
-import { warnIfPossibleContainer } from '#21-distributed-lock/support/container-warning.js';
+import { pinNode } from '#21-distributed-lock/support/pin-node.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { IdBlockAllocator, Prefetcher } from '#22-distributed-id/id-block-allocator.js';
@@ -48,8 +48,8 @@ export class Sequence {
   private readonly prefetcher: Prefetcher<number>;
 
   /**
-   * @param path the znode that stores the highest reserved number, created on demand. An existing node is
-   * used as it is, so it must not be a container.
+   * @param path the znode that stores the highest reserved number, created on demand. An existing node that may be a
+   * container gets a persistent child.
    * @throws {InvalidArgumentError} if `path` or an option is invalid
    */
   constructor(client: ZooKeeper, path: string, options: SequenceOptions = {}) {
@@ -57,7 +57,7 @@ export class Sequence {
     const { blockSize = 100 } = options;
     const recipe = new Recipe(client, path, options);
     // Reserved blocks do not depend on the session, so one allocator serves all sessions of a renewing client.
-    const allocator = new IdBlockAllocator(withContainerWarning(recipe.withAcl(client)), path, blockSize);
+    const allocator = new IdBlockAllocator(withLastingNode(recipe.withAcl(client)), path, blockSize);
     this.prefetcher = new Prefetcher(client, path, {
       tryNext: () => allocator.allocate(1),
       isLow: () => allocator.isLow(1),
@@ -75,12 +75,12 @@ export class Sequence {
   }
 }
 
-/** Returns a view that warns about a node without data. It creates the node with a value, so that its own never causes that. */
-const withContainerWarning = (client: ZooKeeper): ZooKeeper =>
+/** Returns a view that pins a possible container. It creates the node with a value, so that its own needs no pin. */
+const withLastingNode = (client: ZooKeeper): ZooKeeper =>
   clientView(client, {
     getData: async (path, options) => {
       const node = await client.getData(path, options);
-      warnIfPossibleContainer(client.world, path, node.stat, 'the sequence repeats its IDs');
+      await pinNode(client, path, node.stat, node.stat.cversion > 0);
       return node;
     },
     ensurePath: async (path) => {

@@ -127,7 +127,10 @@ export class ServiceDiscovery implements AsyncDisposable {
     const registeredMs = this.sessions.world.clock.wallMs();
     const serviceInstance = { name, id, address, port, sslPort, payload, registeredMs, enabled };
     const path = checkedPath(`${this.path}/${name}/${id}`);
-    const node = new PersistentNode(this.sessions, path, serializeInstance(serviceInstance), this.acl);
+    const node = new PersistentNode(this.sessions, path, serializeInstance(serviceInstance), {
+      acl: this.acl,
+      ownsParent: true,
+    });
     await this.track('register', node, () => node.start('register', limits));
     return new Registration(node, serviceInstance);
   }
@@ -164,13 +167,14 @@ export class ServiceDiscovery implements AsyncDisposable {
     const { signal, timeoutMs, ...balancerOptions } = options;
     const balancer = new Balancer(this.sessions.world, balancerOptions);
     const service = await this.watch(name, { signal, timeoutMs });
+    balancer.checkSource = () => service.instances;
     balancer.update(service.instances);
     service.on('change', (instances) => balancer.update(instances)).once('close', () => balancer.close());
     return balancer.once('close', () => service.close());
   }
 
   /**
-   * Deregisters all instances, stops all watches, and settles the pending calls. Balancers keep their last list. A
+   * Deregisters all instances, stops all watches, and settles the pending calls. Balancers refuse new calls. A
    * client that a function created is closed too, but one that was passed to `openDiscovery` stays open.
    *
    * It does not wait for an unreachable ensemble. The nodes are then deleted after a reconnect, or with the session.

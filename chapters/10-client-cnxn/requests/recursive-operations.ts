@@ -33,14 +33,17 @@ export async function ensurePath(cnxn: ClientCnxn, path: string, options: Create
   const { chroot, defaultAcl } = cnxn;
   const names = path.split('/').slice(1);
   const prefixes = names.map((_, last) => `/${names.slice(0, last + 1).join('/')}`);
+  // The server would delete a container or a TTL node together with any data that others have put there.
+  const { mode: _mode, ttlMs: _ttlMs, ...ancestorOptions } = options;
+  const create = (prefix: string): Promise<string> => {
+    const nodeOptions = prefix === path && path !== '/' ? options : ancestorOptions;
+    return cnxn.submit(createRequest(chroot, prefix, undefined, nodeOptions, defaultAcl), options);
+  };
   // The creates can be pipelined, because the server executes them in order.
-  const results = await Promise.allSettled(
-    prefixes.map((prefix) => cnxn.submit(createRequest(chroot, prefix, undefined, options, defaultAcl), options)),
-  );
+  const results = await Promise.allSettled(prefixes.map(create));
   const errors = results.map((result) => (result.status === 'rejected' ? result.reason : null));
   if (chroot.prefix !== '' && hasErrorCode(errors[0], ErrorCode.NoNode)) {
-    const { ttlMs: _, ...chrootOptions } = options;
-    await createAncestor(cnxn, chroot.prefix, chrootOptions);
+    await createAncestor(cnxn, chroot.prefix, ancestorOptions);
     return ensurePath(cnxn, path, options);
   }
   const pathExists = errors.at(-1) === null || hasErrorCode(errors.at(-1), ErrorCode.NodeExists);

@@ -51,7 +51,10 @@ export async function joinGroup(
 ): Promise<GroupMember> {
   checkArgument('the member ID', id, NAME_OPTION);
   checkOptions('joinGroup options', options, { data: anything, ...NODE_OPTIONS });
-  const node = new PersistentNode(client, checkedPath(childPath(checkedPath(path), id)), options.data, options.acl);
+  const node = new PersistentNode(client, checkedPath(childPath(checkedPath(path), id)), options.data, {
+    acl: options.acl,
+    ownsParent: true,
+  });
   const cache = new TreeCache(client, { root: path, maxDepth: 1 });
   const operation = 'joinGroup';
   try {
@@ -90,6 +93,7 @@ export class GroupMember extends CachedList<Member> implements AsyncDisposable {
   /**
    * The data of each member by ID, in ID order. As in Curator, it always includes this member, even while the others
    * cannot see it.
+   * @throws {OperationError} after `close`, or once the client's last session has ended
    */
   get members(): ReadonlyMap<string, Buffer | null> {
     return new Map(this.items.map(({ id, data }) => [id, data]));

@@ -25,11 +25,16 @@ export interface Revision {
 /** `yielded` means that a successor has the path. */
 export type WriteResult = 'created' | 'written' | 'yielded';
 
-export interface NodeSpec {
+export interface NodeLayout {
+  readonly acl: readonly ACL[] | undefined;
+  readonly isSequential?: boolean;
+  /** Whether the parent belongs to the recipe, and may therefore disappear with its last child. */
+  readonly ownsParent?: boolean;
+}
+
+interface NodeSpec extends NodeLayout {
   readonly path: string;
   readonly claim: NodeClaim;
-  readonly acl: readonly ACL[] | undefined;
-  readonly isSequential: boolean;
   /** Stops all further writes. */
   readonly signal: AbortSignal;
 }
@@ -40,6 +45,7 @@ export class NodeWriter {
   private readonly claim: NodeClaim;
   private needsSequenceNumber: boolean;
   private readonly aclOption: { readonly acl?: readonly ACL[] };
+  private readonly parentMode: CreateMode;
   private readonly signal: AbortSignal;
   /** The last session that sent a write, and so may own the node. */
   private writer: ZooKeeper | null = null;
@@ -49,11 +55,12 @@ export class NodeWriter {
   private isCreating = false;
   private lastMzxid: Zxid = NO_ZXID;
 
-  constructor({ path, claim, acl, isSequential, signal }: NodeSpec) {
+  constructor({ path, claim, acl, isSequential = false, ownsParent, signal }: NodeSpec) {
     this.path = path;
     this.claim = claim;
     this.needsSequenceNumber = isSequential;
     this.aclOption = acl ? { acl } : {};
+    this.parentMode = ownsParent ? CreateMode.container : CreateMode.persistent;
     this.signal = signal;
   }
 
@@ -155,10 +162,9 @@ export class NodeWriter {
   }
 
   private async createParents(session: ZooKeeper): Promise<void> {
-    const { path, signal } = this;
-    const parent = parentOf(path);
+    const { path, parentMode: mode, signal } = this;
     // NoNode means that the server has just deleted an empty container. The next attempt creates it again.
-    await session.ensurePath(parent, { mode: CreateMode.container, ...this.aclOption, signal }).catch(ignoreNoNode);
+    await session.ensurePath(parentOf(path), { mode, ...this.aclOption, signal }).catch(ignoreNoNode);
   }
 }
 

@@ -24,7 +24,7 @@ import {
 import { runInSessions, type SessionProvider } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { NodeClaim } from '#13-curator/nodes/node-claim.js';
-import { NodeWriter, type Revision, type WriteResult } from '#13-curator/nodes/node-writer.js';
+import { type NodeLayout, NodeWriter, type Revision, type WriteResult } from '#13-curator/nodes/node-writer.js';
 import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Emitter } from '#runtime/emitter.js';
 import type { OptionSchema, OptionValidator } from '#runtime/option-validation.js';
@@ -74,8 +74,8 @@ const PERSISTENT_NODE_OPTIONS: OptionSchema<PersistentNodeOptions> = {
 
 /**
  * Creates an ephemeral node, and creates it again whenever it is deleted. With `renewSession`, it does so in each new
- * session too. Missing parents are created as containers, and an existing node at the path is replaced. If a later
- * call takes the path over, in this process or another, this node waits until the path is free.
+ * session too. Missing parents are created, and an existing node at the path is replaced. If a later call takes
+ * the path over, in this process or another, this node waits until the path is free.
  * @returns the node, once it exists. If the call fails, the node does not stay.
  * @example
  * ```ts
@@ -94,7 +94,7 @@ export async function openPersistentNode(
   checkOptions('openPersistentNode options', options, PERSISTENT_NODE_OPTIONS);
   const { mode = CreateMode.ephemeral, acl } = options;
   checkCreate(path, { mode });
-  const node = new PersistentNode(client, path, data, acl, mode === CreateMode.ephemeralSequential);
+  const node = new PersistentNode(client, path, data, { acl, isSequential: mode === CreateMode.ephemeralSequential });
   await node.start('openPersistentNode', options);
   return node;
 }
@@ -115,20 +115,20 @@ export class PersistentNode extends Emitter<PersistentNodeEvents> implements Asy
   private closing: { readonly deleted: Promise<void>; readonly wasConnected: boolean } | null = null;
 
   /** @internal */
-  constructor(
-    sessions: SessionProvider,
-    path: string,
-    data: Data | undefined,
-    acl: readonly ACL[] | undefined,
-    isSequential = false,
-  ) {
+  constructor(sessions: SessionProvider, path: string, data: Data | undefined, layout: NodeLayout) {
     super(sessions.world.log);
     this.sessions = sessions;
     this.desired = { data: copyOf(toDataBuffer(data)) };
     this.accepted = this.desired;
     this.claim = new NodeClaim(sessions, () => void this.restore(sessions.currentSession));
     const { signal } = this.stopController;
-    this.writer = new NodeWriter({ path, claim: this.claim, acl: acl && checkedAcl(acl), isSequential, signal });
+    this.writer = new NodeWriter({
+      ...layout,
+      path,
+      claim: this.claim,
+      acl: layout.acl && checkedAcl(layout.acl),
+      signal,
+    });
   }
 
   /** The node's actual path, which never changes. */

@@ -26,6 +26,8 @@ export const KAZOO_READ_LOCK_NAME = '__rlock__';
 export interface ContenderSpec extends LockSpec {
   /** Whether to create persistent directories instead of containers. kazoo fails if its lock's directory disappears. */
   readonly keepsDirectory: boolean;
+  /** The directory's parent, if that belongs to the recipe too, and may disappear with it. */
+  readonly root?: string;
 }
 
 /**
@@ -55,6 +57,10 @@ export async function contend(session: ZooKeeper, spec: ContenderSpec, limits: W
   const childWatchers = new Set<Watcher>();
   const guarded = withoutStrayWatches(spec.keepsDirectory ? withoutContainers(session) : session);
   const view = clientView(guarded, {
+    ensurePath: async (path, options) => {
+      if (spec.root) await guarded.ensurePath(spec.root, options);
+      await guarded.ensurePath(path, options);
+    },
     getChildren: (path, options) => {
       if (typeof options?.watch === 'function') childWatchers.add(options.watch);
       return guarded.getChildren(path, options);

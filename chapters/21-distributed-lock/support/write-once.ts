@@ -26,7 +26,7 @@ export const MAX_BACKOFF_MS = 1000;
 
 /** A persistent marker of this age counts as abandoned. Its writer relies on it for half as long. */
 const MARKER_LIFETIME_MS = 24 * 3600 * 1000;
-const MARKER_NAME = /^_c_[0-9a-f-]{36}$/;
+export const MARKER_NAME = /^_c_[0-9a-f-]{36}$/;
 
 /** The recipes that have looked for abandoned markers, which each does once. */
 const cleanedRecipes = new WeakSet<Recipe>();

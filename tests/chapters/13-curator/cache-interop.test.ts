@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
-import { openPersistentNode } from '#13-curator/nodes/persistent-node.js';
+import { joinGroup } from '#13-curator/nodes/group-member.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import { FAST_CONTAINER_CLEANUP, untilDeleted } from '#tests/clients/container-cleanup.node.js';
 import { describeServers, describeWithPeers, useSharedServer } from '#tests/harness/describe-servers.js';
@@ -62,7 +62,7 @@ describeWithPeers([peers.curator, peers.kazoo], 'the Curator, kazoo and Zoowalk 
       expect([...cache.keys()]).toEqual(['/services']);
       await client.delete('/services');
       for (const round of ['1', '2', '3']) {
-        const node = await openPersistentNode(client, '/services/w', round);
+        const node = await joinGroup(client, '/services', 'w', { data: round });
         await waitForAllCaches(`/services, /services/w,${round}`);
         await node.close();
         await untilDeleted(client, '/services');

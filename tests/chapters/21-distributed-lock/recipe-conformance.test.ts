@@ -1,6 +1,6 @@
 /** The server behavior that the recipes rely on to fence off late writes, and what becomes of a node that they did not create. */
 import { once } from 'node:events';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { CreateMode, Ids, Perms } from '#10-client-cnxn/api/constants.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -49,39 +49,33 @@ describeServers('a renewing client', (server) => {
   });
 });
 
-describeServers('the state of a recipe', (server) => {
-  const running = useSharedServer(server, {
-    properties: { ...FAST_CONTAINER_CLEANUP.properties, 'zookeeper.extendedTypesEnabled': 'true' },
+const NUMBERS: [string, (client: ZooKeeper, path: string) => Promise<number>][] = [
+  ['Sequence', (client, path) => new Sequence(client, path, { blockSize: 1 }).next()],
+  ['Counter', (client, path) => new Counter(client, path).add(1)],
+];
+
+describeServers('with TTL nodes enabled', (server) => {
+  const running = useSharedServer(server, { properties: { 'zookeeper.extendedTypesEnabled': 'true' } });
+
+  test.each(NUMBERS)('a %s gives a TTL node no child that would keep it from expiring', async (name, next) => {
+    await using client = await connect(`127.0.0.1:${running.port}`, { log: SILENT_LOG });
+    const path = await client.create(`/${name}`, '', { mode: CreateMode.persistentWithTtl, ttlMs: 3_600_000 });
+    expect(await next(client, path)).toBe(1);
+    expect((await client.getChildren(path)).children).toEqual([]);
   });
+});
 
-  describe.each<[string, (client: ZooKeeper, path: string) => Promise<number>]>([
-    ['Sequence', (client, path) => new Sequence(client, path, { blockSize: 1 }).next()],
-    ['Counter', (client, path) => new Counter(client, path).add(1)],
-  ])('%s', (name, next) => {
-    test('stays in a TTL node, which still expires', async () => {
+describeServers('the state of a recipe', (server) => {
+  const running = useSharedServer(server, FAST_CONTAINER_CLEANUP);
+
+  describe.each(NUMBERS)('%s', (name, next) => {
+    test('keeps a container from being deleted', async () => {
       await using client = await connect(`127.0.0.1:${running.port}`, { log: SILENT_LOG });
-      const path = `/ttl-${name}`;
-      const events: string[] = [];
-      await client.addWatch(path, { watch: ({ type }) => events.push(type) });
-      // A child keeps the node from expiring before it is used.
-      await client.multi([
-        { op: 'create', path, mode: CreateMode.persistentWithTtl, ttlMs: 1 },
-        { op: 'create', path: `${path}/child` },
-      ]);
-      expect(await next(client, path)).toBe(1);
-      expect(events).not.toContain('NodeDeleted');
-      await client.delete(`${path}/child`);
-      await untilDeleted(client, path);
-    });
-
-    test('stays in a container, with a warning', async () => {
-      const warn = vi.fn();
-      await using client = await connect(`127.0.0.1:${running.port}`, { log: { ...SILENT_LOG, warn } });
       const path = await client.create(`/${name}`, '', { mode: CreateMode.container });
       expect(await next(client, path)).toBe(1);
       await (await new Mutex(client, `${path}/lock`).acquire()).release();
-      await untilDeleted(client, path);
-      expect(warn.mock.calls).toEqual([[expect.stringContaining(`${path} may be a container`)]]);
+      await untilDeleted(client, `${path}/lock`);
+      expect((await client.getChildren(path)).children).toEqual(['keep-parent']);
     });
 
     test.each([Perms.all, Perms.all & ~Perms.admin])('keeps a digest ACL with the permissions %i', async (perms) => {

@@ -93,7 +93,7 @@ test('a registration forgets the updates that the server has refused', async () 
   expect(registration.instance.payload).toBe(1);
 });
 
-test("a registration's parents return as containers with the default ACL after an expiry", async () => {
+test("a registration's directory returns as a container with the default ACL after an expiry", async () => {
   const auth = [{ scheme: 'digest', auth: 'w1:secret' }];
   const { zoo, discovery, read } = await setUp({ auth, defaultAcl: CREATOR_ALL_ACL });
   const registration = await zoo.settle(discovery.register({ name: 's', address: 'w' }));
@@ -106,10 +106,10 @@ test("a registration's parents return as containers with the default ACL after a
   }
   await zoo.settle(registration.close());
   await zoo.recover();
-  expect(read('/app')).toBeNull();
+  expect(read('/app/s')).toBeNull();
 });
 
-test('at the end of the last session, lists and caches keep their contents and emit error and close', async () => {
+test('at the end of the last session, lists and caches emit error and close', async () => {
   const { zoo, client, discovery } = await setUp({ renewSession: false });
   await zoo.settle(discovery.register({ name: 's', address: 'w' }));
   const group = await zoo.settle(joinGroup(client, '/group', 'w'));
@@ -125,7 +125,58 @@ test('at the end of the last session, lists and caches keep their contents and e
   zoo.inject('expiry', 'w1');
   await zoo.recover();
   expect(events.join(' ')).toBe('error close error close error close');
-  expect([group.members.size, service.instances.length, cache.size]).toEqual([1, 1, 2]);
+});
+
+describe('a copy', () => {
+  async function setUpCopies(renewSession: boolean) {
+    const { zoo, client, discovery } = await setUp({ renewSession });
+    await zoo.settle(discovery.register({ name: 's', address: 'w' }));
+    const group = await zoo.settle(joinGroup(client, '/group', 'w'));
+    const service = await zoo.settle(discovery.watch('s'));
+    const balancer = await zoo.settle(discovery.find('s'));
+    const cache = await zoo.settle(openCache(client, '/group'));
+    const reads: (() => unknown)[] = [
+      ...(['get', 'has', 'children'] as const).map((method) => () => cache[method]('/group')),
+      ...(['entries', 'keys', 'values', Symbol.iterator] as const).map((method) => () => cache[method]()),
+      () => cache.size,
+      () => cache.forEach(() => {}),
+      () => cache.changes().next(),
+      () => group.members,
+      () => service.instances,
+      () => balancer.instances,
+      () => balancer.call(async () => {}),
+    ];
+    const outcomeOf = (read: () => unknown) => (async () => read())().then(() => 'answers', String);
+    /** @returns the distinct outcomes of all reads, each of which starts at once */
+    const readAll = async () => [...new Set(await Promise.all(reads.map(outcomeOf)))];
+    return { zoo, client, readAll, handles: [cache, group, service, balancer] };
+  }
+  const refusal = expect.stringMatching(/SessionExpired for .*renewSession/);
+  const refusals = [refusal, refusal];
+
+  test('throws from the moment that the last session has expired', async () => {
+    const { zoo, client, readAll } = await setUpCopies(false);
+    const atExpiry = new Promise((resolve) => client.on('lost', () => resolve(readAll())));
+    zoo.inject('expiry', 'w1');
+    await zoo.recover();
+    expect([await atExpiry, await readAll()]).toEqual([refusals, refusals]);
+  });
+
+  test.each(['itself', 'its client'])('throws after the close of %s', async (closed) => {
+    const { zoo, client, readAll, handles } = await setUpCopies(true);
+    for (const handle of closed === 'itself' ? handles : [client]) await zoo.settle(Promise.resolve(handle.close()));
+    expect(await readAll()).toEqual(refusals);
+  });
+
+  test.each([
+    { fault: 'reset', status: 'suspended', renewSession: false },
+    { fault: 'expiry', status: 'lost', renewSession: true },
+  ] as const)('answers while a client that will reconnect is $status', async ({ fault, status, renewSession }) => {
+    const { zoo, client, readAll } = await setUpCopies(renewSession);
+    zoo.inject(fault, 'w1');
+    await zoo.settle(client.until(status));
+    expect(await readAll()).toEqual(['answers']);
+  });
 });
 
 test.each(FAULTS)('a disabled instance gets no calls, even if it is the last (%s)', async (fault) => {
