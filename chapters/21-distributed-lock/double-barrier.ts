@@ -9,6 +9,9 @@
  * its node and waits for the lowest node to be deleted. The owner of the lowest node waits for the highest one instead,
  * and leaves last.
  *
+ * Invariant: a leaving member waits only for nodes that are older than `ready`. A newer one, such as that of a restarted
+ * process, is still waiting to enter, and may need this member to enter again first.
+ *
  * @apache curator.DistributedDoubleBarrier
  */
 
@@ -18,12 +21,12 @@ import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
-import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { waitForDeletion } from '#21-distributed-lock/barrier.js';
 import { createContenderNode, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
 import { BarrierMember } from '#21-distributed-lock/support/barrier-member.js';
 import { withoutContainers } from '#21-distributed-lock/support/client-view.js';
-import { withoutStrayWatches } from '#21-distributed-lock/support/contenders.js';
+import { listChildren, withoutStrayWatches } from '#21-distributed-lock/support/contenders.js';
 import { untilDeadline } from '#21-distributed-lock/support/deadline.js';
 import { deleteOwnNode } from '#21-distributed-lock/support/delete-own-node.js';
 import { READY_NODE, ReadyNode } from '#21-distributed-lock/support/ready-node.js';
@@ -126,7 +129,7 @@ export class DoubleBarrier {
       // A `ready` node older than ours is left over from members that terminated without leaving.
       if (ready.wasCreated || (stat && stat.mzxid > enteredZxid)) return;
       if (children.filter((name) => name !== READY_NODE).length >= this.count)
-        return await withRetry(session, () => ready.create(stat !== null, signal), signal);
+        return await withRetry(session, () => ready.create(stat, signal), signal);
       onBlocked();
     }
     // The stream ended because the client was closed. This call throws the matching error.
@@ -139,12 +142,16 @@ export class DoubleBarrier {
     lockNode: LockNode,
     signal: AbortSignal,
   ): Promise<Participation> {
-    const [directory, isMember] = await Promise.all([
-      withRetry(session, () => session.exists(this.recipe.path, { signal }), signal),
+    const { path } = this.recipe;
+    const statOf = (node: string) => withRetry(session, () => session.exists(node, { signal }), signal);
+    const [ready, directory, isMember] = await Promise.all([
+      statOf(makePath(path, READY_NODE)),
+      statOf(path),
       lockNode.waitUntilAcquired(signal),
     ]);
     if (!directory || !isMember) throw nodeDeletedError(lockNode.path);
-    return new Participation(this.recipe, member, lockNode, directory.pzxid);
+    // A kazoo member may have deleted `ready` already.
+    return new Participation(this.recipe, member, lockNode, ready?.czxid ?? directory.pzxid);
   }
 }
 
@@ -211,12 +218,14 @@ export class Participation {
 
   /** @returns the sorted node names of the other members of this round that have not left yet */
   private async remainingMembers(session: ZooKeeper, ownName: string, signal: AbortSignal): Promise<string[]> {
-    const list = () => session.getChildren(this.recipe.path, { signal }).catch(ignoreNoNode);
-    const listing = await withRetry(session, list, signal);
-    if (!listing) return [];
-    const { children, stat } = listing;
-    // The round cannot end while this member's node exists.
-    if (this.otherMembers === null && children.includes(ownName)) this.roundZxid = stat.pzxid;
+    const { path } = this.recipe;
+    const readReady = () => session.exists(makePath(path, READY_NODE), { signal });
+    const [ready, children] = await Promise.all([
+      this.otherMembers === null && withRetry(session, readReady, signal),
+      listChildren(session, path, signal),
+    ]);
+    // The round cannot end while this member's node exists, so a newer `ready` has admitted further members to it.
+    if (ready && children.includes(ownName)) this.roundZxid = ready.czxid;
     this.otherMembers ??= children.filter((name) => name !== READY_NODE && name !== ownName);
     return this.otherMembers.filter((name) => children.includes(name)).sort();
   }

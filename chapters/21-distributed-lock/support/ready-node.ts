@@ -4,10 +4,11 @@
  * kazoo's members delete the node as soon as they start to leave, so it can come and go between two of this member's
  * requests. A watch that is set before the member registers therefore counts its creations.
  */
+import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { replaceNode } from '#13-curator/nodes/replace-node.js';
 import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
 import { removeWatch } from '#21-distributed-lock/support/contenders.js';
@@ -39,19 +40,17 @@ export class ReadyNode {
 
   /**
    * Admits all waiting members.
-   * @param isLeftOver whether an older node exists. It is replaced, because only a creation wakes kazoo's members.
+   * @param leftOver an older node. It is replaced, because only a creation wakes kazoo's members. The new one has
+   * another version, so a leaving member cannot delete it in place of the old one.
    */
-  async create(isLeftOver: boolean, signal: AbortSignal): Promise<void> {
+  async create(leftOver: Stat | null, signal: AbortSignal): Promise<void> {
     const { session, path } = this;
-    const replacement: Op[] = [
-      { op: 'delete', path },
-      { op: 'create', path },
-    ];
-    if (isLeftOver && (await session.multi(replacement, { signal }).catch(ignoreNoNode))) return;
+    const replace = (stat: Stat) => replaceNode(session, stat, { op: 'create', path }, signal).then(() => true);
     try {
+      if (leftOver && (await replace(leftOver).catch(ignoreNoNode))) return;
       await session.create(path, '', { signal });
     } catch (error) {
-      if (hasErrorCode(error, ErrorCode.NodeExists)) return;
+      if (hasErrorCode(error, ErrorCode.NodeExists) || hasErrorCode(error, ErrorCode.BadVersion)) return;
       throw error;
     }
     // A kazoo member was faster and is already leaving. It would take the new node for a member, and wait for it.

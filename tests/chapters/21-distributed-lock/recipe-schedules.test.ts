@@ -1,9 +1,9 @@
 /** The recipes under stale reads, abandoned nodes, delayed writes, container cleanup, throttling and clock steps. */
 import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
-import { Perms } from '#06-network-protocol/znode/acls.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { joinGroup } from '#13-curator/nodes/group-member.js';
 import { openPersistentNode } from '#13-curator/nodes/persistent-node.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
 import { sleep } from '#13-curator/retry.js';
@@ -18,6 +18,7 @@ import { ReadWriteLock } from '#21-distributed-lock/read-write-lock.js';
 import { Semaphore } from '#21-distributed-lock/semaphore.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
+import { openDiscovery } from '#23-load-balancing/service-discovery.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 import { SimulatedServer, type SimulatedServerOptions } from '#simulator/cluster/server/simulated-server.js';
 
@@ -26,6 +27,19 @@ type EnsembleRun = Awaited<ReturnType<typeof startEnsemble>>;
 
 const PATH = '/app';
 const RENEWING = { renewSession: true, sessionTimeoutMs: 4000 };
+const NUMBERS: Record<string, (client: ZooKeeper, path: string) => Promise<number>> = {
+  sequence: (client, path) =>
+    new Sequence(client, path, { blockSize: 1 }).next().finally(() => sleep(client.world, 500)),
+  counter: (client, path) => new Counter(client, path).add(1),
+};
+const CONTAINERS: Record<string, (client: ZooKeeper, path: string) => Promise<unknown>> = {
+  'an unused container': (client, path) => client.create(path, '', { mode: CreateMode.container }),
+  "the parent of Curator's lock": (client, path) => client.create(`${path}/child`, '', { createParents: 'container' }),
+  'a container that has a value': async (client, path) => {
+    await client.create(`${path}/child`, '', { createParents: 'container' });
+    await client.setData(path, Buffer.from('0000000000000064', 'hex'));
+  },
+};
 
 describe('on a lagging follower,', () => {
   testSchedules(startEnsemble, {
@@ -42,6 +56,10 @@ describe('on a lagging follower,', () => {
     'compareAndSet compares with the current value': async ({ alice, bob }) => {
       await new Counter(bob, PATH).set(2);
       expect(await new Counter(alice, PATH).compareAndSet(2, 3)).toBe(true);
+    },
+    'value is current': async ({ alice, bob }) => {
+      await new Counter(bob, PATH).set(2);
+      expect(await new Counter(alice, PATH).value()).toBe(2);
     },
     'add checks the range of the current value': async ({ alice, bob }) => {
       await new Counter(alice, PATH).set(Number.MAX_SAFE_INTEGER);
@@ -130,6 +148,51 @@ describe("among a client's own nodes,", () => {
   });
 });
 
+describe('at a barrier,', () => {
+  testSchedules(startServer, {
+    'a waiter is released by a removal that it has missed between two sessions': async (run) => {
+      const barrier = new Barrier(run.bob, PATH);
+      await barrier.set();
+      const waiting = new Barrier(run.alice, PATH).wait({ timeoutMs: 60_000 });
+      await sleep(run.bob.world, 500);
+      run.network.partition('alice', 'server');
+      run.network.breakConnections('alice', 'server');
+      await barrier.remove();
+      await barrier.set();
+      await Promise.all([renew(run), waiting]);
+    },
+    'leave does not wait for a restarted member, which waits for the next round': async ({ zoo, alice, bob }) => {
+      const enterWithThree = (client: ZooKeeper) => new DoubleBarrier(client, PATH, 3).enter({ timeoutMs: 60_000 });
+      const [carol, dave, restarted] = await Promise.all([
+        zoo.connect('carol'),
+        zoo.connect('dave'),
+        zoo.connect('eve'),
+      ]);
+      const [member] = await Promise.all([alice, carol, dave].map(enterWithThree));
+      await Promise.all([carol.close(), dave.close()]);
+      const entering = enterWithThree(restarted);
+      await sleep(bob.world, 500);
+      await member?.leave({ timeoutMs: 1000 });
+      await Promise.all([entering, enterWithThree(alice), enterWithThree(bob)]);
+    },
+    'leave does not delete a `ready` that is replaced just before': async ({ zoo, network, alice, bob }) => {
+      const carol = await zoo.connect('carol');
+      const [member] = await Promise.all([enter(alice), enter(carol)]);
+      await carol.close();
+      const countReads = (): number => zoo.formatTranscript().split(`sync ${PATH}/ready`).length;
+      const [before, leaving] = [countReads(), member.leave()];
+      while (countReads() === before) await sleep(bob.world, 1);
+      // The server has answered alice's check by then, and her delete is held back.
+      await sleep(bob.world, 15);
+      const deliver = network.stallConnections('alice', 'server');
+      await enter(bob);
+      deliver();
+      await leaving;
+      expect(await bob.exists(`${PATH}/ready`)).not.toBeNull();
+    },
+  });
+});
+
 describe('when a write of the old session arrives after its retry,', () => {
   // A server expires sessions only at a tick, so this one keeps a session long after its client has given it up.
   testSchedules(() => startServer({ tickTimeMs: 60_000, minSessionTimeoutMs: 4000 }), {
@@ -157,61 +220,71 @@ describe('when a write of the old session arrives after its retry,', () => {
 
 describe('when the server removes empty containers,', () => {
   testSchedules(() => startServer({ containerCheckIntervalMs: 100 }), {
-    'a sequence, a counter and a barrier use the parent of a lock, and warn once': async (run) => {
-      const uses: Record<string, (path: string) => Promise<unknown>> = {
-        'repeats its IDs': (path: string) => new Sequence(run.alice, path).next(),
-        'restarts at 0': (path: string) => new Counter(run.alice, path).add(1),
-        'removes the barrier': (path: string) => new Barrier(run.alice, path).set(),
-      };
-      for (const [index, [consequence, use]] of Object.entries(uses).entries()) {
-        const path = `/app${index}`;
-        for (let round = 0; round < 2; round++) await aboveLock(run.alice, path, () => use(path));
-        expect(containerWarnings(run).slice(index)).toEqual([expect.stringMatching(`^${path} .* ${consequence}`)]);
+    "only a recipe's own directory disappears": async ({ alice }) => {
+      const path = (name: string): string => `/${name}/above/own`;
+      const discovery = await openDiscovery(alice, '/discovery/above');
+      const handles = await Promise.all([
+        new Mutex(alice, path('mutex')).acquire(),
+        new ReadWriteLock(alice, path('shared')).read(),
+        new Semaphore(alice, path('semaphore'), 1).acquire(),
+        new LeaderElection(alice, path('election')).lead(),
+        joinGroup(alice, path('group'), 'w1'),
+        discovery.register({ name: 'own', address: 'w1' }),
+        openPersistentNode(alice, path('node')),
+      ]);
+      const names = ['mutex', 'shared', 'semaphore', 'election', 'group', 'discovery', 'node'];
+      for (const name of names) await alice.setData(`/${name}/above`, 'precious');
+      for (const handle of handles) await handle[Symbol.asyncDispose]();
+      await sleep(alice.world, 2000);
+      for (const name of names) {
+        const { data, stat } = await alice.getData(`/${name}/above`);
+        expect([name, String(data), stat.numChildren]).toEqual([name, 'precious', 0]);
       }
     },
-    'they create a persistent node without a warning, even if they race': async (run) => {
-      const { alice } = run;
-      const runAll = () =>
+    'a counter and a sequence never start over': async ({ alice }) => {
+      for (const [kind, prepare] of Object.entries(CONTAINERS)) {
+        for (const [name, next] of Object.entries(NUMBERS)) {
+          const path = `/${name} in ${kind}`;
+          await prepare(alice, path);
+          const first = await next(alice, path);
+          await alice.delete(await alice.create(`${path}/another child`));
+          await alice.delete(`${path}/child`).catch(() => {});
+          await sleep(alice.world, 1000);
+          expect([path, await next(alice, path)]).toEqual([path, expect.toSatisfy((second) => second > first)]);
+        }
+      }
+    },
+    'a barrier refuses a directory': async ({ alice }) => {
+      await alice.create(`${PATH}/child`, '', { createParents: 'container' });
+      await expect(new Barrier(alice, PATH).set()).rejects.toThrow('give the barrier a path of its own');
+    },
+    'a node that they create is persistent and has no child, even if they race': async ({ alice, bob }) => {
+      const runAll = (client: ZooKeeper) =>
         Promise.all([
-          new Sequence(alice, '/a/ids').next(),
-          new Counter(alice, '/a/count').add(1),
-          new Barrier(alice, '/a/gate').set(),
+          new Sequence(client, '/a/ids').next(),
+          new Counter(client, '/a/count').add(1),
+          new Barrier(client, '/a/gate').set(),
         ]);
-      await Promise.all([runAll(), sleep(alice.world, 20).then(runAll), sleep(alice.world, 40).then(runAll)]);
-      await runAll();
-      for (const path of ['/a/ids', '/a/count', '/a/gate']) await aboveLock(alice, path, async () => {});
-      expect((await alice.getChildren('/a')).children.sort()).toEqual(['count', 'gate', 'ids']);
-      expect(containerWarnings(run)).toEqual([]);
+      await Promise.all(
+        [0, 20, 40, 60, 80].flatMap((ms) => [alice, bob].map((one) => sleep(one.world, ms).then(() => runAll(one)))),
+      );
+      await sleep(alice.world, 1000);
+      for (const path of ['/a/ids', '/a/count', '/a/gate']) {
+        await alice.delete(await alice.create(`${path}/child`));
+        await sleep(alice.world, 1000);
+        expect((await alice.getChildren(path)).children).toEqual([]);
+      }
     },
-    'they use a persistent directory': async ({ alice }) => {
-      await alice.ensurePath(`${PATH}/child`);
-      await new Barrier(alice, PATH).set();
-      expect([await new Counter(alice, PATH).add(1), await new Sequence(alice, PATH).next()]).toEqual([1, 2]);
-    },
-    'they do not warn about a node that was created with a value, or has been written to': async (run) => {
-      await run.alice.create('/a', Buffer.alloc(8));
-      await run.alice.ensurePath('/b/child');
-      await run.alice.setData('/b', '');
-      for (const path of ['/a', '/b']) await new Counter(run.alice, path).add(1);
-      expect(containerWarnings(run)).toEqual([]);
-    },
-    'a client warns about ten nodes at most': async (run) => {
-      for (let user = 0; user < 12; user++) await new Counter(run.alice, await run.alice.create(`/${user}`)).add(1);
-      expect(containerWarnings(run)).toHaveLength(10);
+    'a node that was created with a value, or has been written to, gets no child': async ({ alice }) => {
+      await alice.create('/a', Buffer.alloc(8));
+      await alice.setData(await alice.create('/b'), '');
+      for (const next of Object.values(NUMBERS)) for (const path of ['/a', '/b']) await next(alice, path);
+      for (const path of ['/a', '/b']) expect((await alice.getChildren(path)).children).toEqual([]);
     },
     'an ephemeral node stays ephemeral': async ({ alice }) => {
       await alice.create(PATH, '', { mode: CreateMode.ephemeral });
       await new Sequence(alice, PATH).next();
       expect(await alice.getEphemerals()).toEqual([PATH]);
-    },
-    'a prepared node keeps its ACL, and neither it nor a new one gets a child': async ({ alice, bob }) => {
-      const acl = openAcl(Perms.all & ~Perms.admin);
-      for (const path of ['/a', '/b', '/c']) await bob.create(path, '', { acl });
-      for (const path of ['/a', '/d']) await new Sequence(bob, path).next();
-      for (const path of ['/b', '/e']) await new Counter(bob, path).add(1);
-      for (const path of ['/c', '/f', '/f']) await new Barrier(alice, path).set();
-      for (const path of ['/a', '/b', '/c']) expect((await bob.getACL(path)).acl).toEqual(acl);
-      for (const name of 'abcdef') expect((await bob.getChildren(`/${name}`)).children).toEqual([]);
     },
     'a counter starts at 0 each time that its data is emptied': async ({ alice }) => {
       for (let round = 0; round < 3; round++) {
@@ -323,8 +396,6 @@ const timesOut = (call: Promise<unknown>): Promise<void> =>
 
 const enter = (client: ZooKeeper) => new DoubleBarrier(client, PATH, 2).enter({ timeoutMs: 2000 });
 
-const openAcl = (perms: number) => [{ perms, id: { scheme: 'world', id: 'anyone' } }];
-
 /** The reply to the create of alice's node is late, so her first call times out without knowing the node's name. */
 async function enterAgain({ zoo, network, alice }: ServerRun, pick: (used: DoubleBarrier) => DoubleBarrier) {
   const barrier = new DoubleBarrier(alice, PATH, 2);
@@ -368,20 +439,6 @@ async function delayWrite(run: ServerRun, call: Promise<unknown>): Promise<void>
   deliver();
   await sleep(run.alice.world, 500);
 }
-
-/** Calls `use` while a lock below `path` is held, and then gives the server time to remove the lock's containers. */
-async function aboveLock(client: ZooKeeper, path: string, use: () => Promise<unknown>): Promise<void> {
-  const lock = await new Mutex(client, `${path}/lock`).acquire();
-  await use();
-  await lock.release();
-  await sleep(client.world, 1000);
-}
-
-const containerWarnings = ({ zoo }: ServerRun): string[] =>
-  zoo.simulation
-    .machine('alice')
-    .logEntries.map(({ message }) => message)
-    .filter((message) => message.includes('may be a container'));
 
 /** Bob's writes wait for a slow disk and take up the server's capacity, until a request has been throttled. */
 async function overload({ zoo, bob }: ServerRun, writeCount = 3): Promise<void> {
