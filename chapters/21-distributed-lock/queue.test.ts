@@ -86,8 +86,10 @@ describe('Queue', () => {
     await zoo.settle(alice.create('/jobs/entries/something-else'));
     const items: QueueItem[] = [];
     for (let index = 0; index < 6; index++) items.push(await zoo.settle(queue.take()));
-    expect(items.map(textOf)).toEqual(['first', 'second', 'third', 'a', String(two.subarray(0, 12)), 'later']);
-    expect(items[3]?.parts.map(String)).toEqual(['a', 'bb']);
+    const [multiItem] = items.splice(3, 1);
+    expect(items.map(textOf)).toEqual(['first', 'second', 'third', String(two.subarray(0, 12)), 'later']);
+    expect(multiItem?.parts.map(String)).toEqual(['a', 'bb']);
+    expect(() => multiItem?.data).toThrow('has 2 parts; read parts instead of data');
     await expect(zoo.settle(queue.take({ timeoutMs: 1000 }))).rejects.toMatchObject({ operation: 'take' });
   });
 

@@ -17,8 +17,6 @@ import { runWithLimits, trackWrite, type WriteStatus } from '#21-distributed-loc
  * be idempotent.
  */
 export class QueueItem extends HeldLock {
-  /** The data that was passed to `put`. */
-  readonly data: Buffer | null;
   /** Normally just `[data]`. Curator's `putMulti` stores several parts in one item, and they are completed together. */
   readonly parts: readonly (Buffer | null)[];
   private readonly session: ZooKeeper;
@@ -37,7 +35,16 @@ export class QueueItem extends HeldLock {
     this.session = session;
     this.nodes = nodes;
     this.parts = parts;
-    this.data = parts[0] ?? null;
+  }
+
+  /**
+   * The data that was passed to `put`.
+   * @throws {InvalidArgumentError} if the item has several `parts`, because `done` would delete the others unprocessed
+   */
+  get data(): Buffer | null {
+    const { parts, nodes } = this;
+    if (parts.length <= 1) return parts[0] ?? null;
+    throw new InvalidArgumentError(`${nodes[0].path} has ${parts.length} parts; read parts instead of data`);
   }
 
   /**
