@@ -18,6 +18,8 @@ export interface RecipePlan extends EnsemblePlan {
   readonly sessionTimeoutMs: number;
   /** Without renewal, a process whose session ends is replaced by a new one. */
   readonly renewSession: boolean;
+  /** Whether the `addWatch` with which a client starts to wait triggers faults too, and not only its writes. */
+  readonly strikesWaiters: boolean;
 }
 
 const KINDS: readonly FaultKind[] = [
@@ -72,6 +74,7 @@ export function createRecipePlan(
     recipe,
     sessionTimeoutMs,
     renewSession: random.withProbability(3 / 4),
+    strikesWaiters: random.withProbability(1 / 3),
   };
 }
 

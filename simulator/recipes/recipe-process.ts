@@ -1,9 +1,11 @@
 /**
- * One process of a recipe's run, and the history of its calls. Each call gets a random timeout or abort.
+ * One process of a recipe's run, and the history of its calls. Each call gets a random timeout or abort, or
+ * waits until the run is over.
  *
  * - `calls-outlast-transient-errors`: a call fails only for its own limits, or for the end of its client's last session.
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { parentOf } from '#06-network-protocol/znode/paths.js';
 import { AbortError, OperationError, type Outcome } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -22,6 +24,8 @@ export interface Call<T = unknown> {
   outcome: 'ok' | Outcome;
   /** Undefined unless the outcome is `ok`. */
   result: T | undefined;
+  /** Ends a call that has no limits of its own. */
+  readonly controller: AbortController;
 }
 
 /** What a recipe promises, as a small model. It is created for one run. */
@@ -30,6 +34,8 @@ export interface RecipeModel {
   setUp?(client: ZooKeeper): Promise<unknown>;
   /** @returns one step of the process's work, which is repeated */
   start(process: RecipeProcess): () => Promise<unknown>;
+  /** Whether a call that has not ended still has something to wait for, once all others are idle. Default: no. */
+  mayWait?(call: Call, client: ZooKeeper): Promise<boolean>;
   /** Runs when the faults have been over for a while. The processes are idle, but their clients are still open. */
   check(client: ZooKeeper): Promise<void>;
 }
@@ -47,6 +53,12 @@ export function ensure(invariant: string, condition: boolean, details: string): 
   if (!condition) throw new BrokenPromise(invariant, details);
 }
 
+/** @param directory that of a recipe that has been used */
+export async function ensureAncestorStays(client: ZooKeeper, directory: string): Promise<void> {
+  const parent = parentOf(directory);
+  ensure('ancestors-stay', (await client.exists(parent)) !== null, `${parent} has been deleted`);
+}
+
 export class History {
   readonly calls: Call[] = [];
   /** A line for each start and end of a call. */
@@ -54,6 +66,11 @@ export class History {
 
   of<T>(...operations: string[]): Call<T>[] {
     return this.calls.filter(({ operation }) => operations.includes(operation)) as Call<T>[];
+  }
+
+  /** The calls that have not ended, except those of crashed processes. */
+  get pending(): Call[] {
+    return this.calls.filter(({ end, process }) => end === Number.POSITIVE_INFINITY && !process.hasCrashed);
   }
 
   /** @returns the time of the event */
@@ -64,8 +81,8 @@ export class History {
 
 export const describeCall = ({ process, operation, input }: Call): string => `${process.name}'s ${operation}(${input})`;
 
-/** Outlasts most faults, and several sessions. */
-export const LONG_TIMEOUT = { timeoutMs: 10_000 };
+/** A timeout would hide a deadlock or a lost wakeup. */
+export const NO_LIMITS: CallOptions = {};
 const MAX_SHORT_LIMIT_MS = 1500;
 const MAX_PAUSE_MS = 300;
 
@@ -84,10 +101,19 @@ export class RecipeProcess {
     this.history = history;
   }
 
+  /** Whether it runs on the machine that most faults hit. */
+  get isFirst(): boolean {
+    return this.name === 'client1';
+  }
+
+  get hasCrashed(): boolean {
+    return this.client.world.clock !== this.machine.world.clock;
+  }
+
   /** False after a crash, and after the client's last session. */
   get isAlive(): boolean {
-    const { client, machine } = this;
-    return client.world.clock === machine.world.clock && (client.willRenew || client.status !== 'lost');
+    const { client } = this;
+    return !this.hasCrashed && (client.willRenew || client.status !== 'lost');
   }
 
   pause(): Promise<void> {
@@ -103,10 +129,20 @@ export class RecipeProcess {
     const { history } = this;
     const start = history.record(this, `calls ${operation}(${input})`);
     const end = Number.POSITIVE_INFINITY;
-    const call: Call<T> = { process: this, operation, input, start, end, outcome: 'unknown', result: undefined };
+    const controller = new AbortController();
+    const call: Call<T> = {
+      process: this,
+      operation,
+      input,
+      start,
+      end,
+      outcome: 'unknown',
+      result: undefined,
+      controller,
+    };
     history.calls.push(call);
     try {
-      call.result = await run(limits);
+      call.result = await run(limits === NO_LIMITS ? { signal: controller.signal } : limits);
       call.outcome = 'ok';
       call.end = history.record(
         this,
@@ -130,7 +166,7 @@ export class RecipeProcess {
 
   private randomLimits(): CallOptions {
     const { random, client } = this;
-    if (random.withProbability(1 / 2)) return LONG_TIMEOUT;
+    if (random.withProbability(1 / 2)) return NO_LIMITS;
     const timeoutMs = 1 + skewedMs(random, MAX_SHORT_LIMIT_MS);
     if (random.withProbability(1 / 2)) return { timeoutMs };
     const controller = new AbortController();

@@ -2,10 +2,12 @@
  * Runs a recipe's plan: processes use the recipe while the faults are injected, then all faults are healed, and the
  * recipe's model checks the history and the final state.
  *
+ * - `waiters-make-progress`: once the faults are over, a call without limits ends unless its model lets it wait.
  * - `calls-complete`: every call ends within its limits, once the faults are over.
  */
 import type { RequestHeader } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
+import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { Violation } from '#simulator/checkers/zab-checker.js';
 import { MAX_FAULT_MS } from '#simulator/cluster/ensemble/ensemble-fault.js';
 import { EnsembleFaultInjector } from '#simulator/cluster/ensemble/ensemble-fault-injector.js';
@@ -16,7 +18,15 @@ import { CLIENT_PORT, SimulatedEnsemble } from '#simulator/cluster/ensemble/simu
 import { type PacketEntry, Transcript } from '#simulator/cluster/server/transcript.js';
 import { RECIPE_MODELS } from '#simulator/recipes/models/recipe-models.js';
 import type { RecipePlan } from '#simulator/recipes/recipe-plan.js';
-import { BrokenPromise, ensure, History, type RecipeModel, RecipeProcess } from '#simulator/recipes/recipe-process.js';
+import {
+  BrokenPromise,
+  type Call,
+  describeCall,
+  ensure,
+  History,
+  type RecipeModel,
+  RecipeProcess,
+} from '#simulator/recipes/recipe-process.js';
 import { ignoreSessionLoss } from '#simulator/workloads/lock-workload.js';
 import { DEFAULT_NETWORK } from '#simulator/world/network/network-conditions.js';
 import { shrinkPlan } from '#simulator/world/shrink-plan.js';
@@ -46,7 +56,10 @@ export const shrinkRecipePlan = (failed: RecipeRun): Promise<RecipeRun> =>
 
 export function formatRecipePlan(plan: RecipePlan): string {
   const renewal = plan.renewSession ? 'with' : 'without';
-  const faults = formatPlan(plan).replaceAll('sends a request', 'sends a write');
+  const faults = formatPlan(plan).replaceAll(
+    'sends a request',
+    plan.strikesWaiters ? 'sends a write or an addWatch' : 'sends a write',
+  );
   return `${plan.recipe}, in sessions of ${plan.sessionTimeoutMs} ms ${renewal} renewal, ${faults}`;
 }
 
@@ -55,6 +68,8 @@ const MARKS: Readonly<Record<string, (run: RecipeRun) => number>> = {
   'a call succeeded': ({ history }) => history.calls.filter(({ outcome }) => outcome === 'ok').length,
   'a call failed without effect': ({ history }) => history.calls.filter(({ outcome }) => outcome === 'notDone').length,
   'a call had an unknown outcome': ({ history }) => history.calls.filter(({ outcome }) => outcome === 'unknown').length,
+  'a call waited until the end': ({ history }) =>
+    history.calls.filter(({ controller }) => controller.signal.aborted).length,
   'a client renewed its session': ({ renewalCount }) => renewalCount,
   'a request was throttled': ({ transcript }) =>
     transcript.entries.filter(({ text }) => text.includes('ThrottledOp')).length,
@@ -90,7 +105,7 @@ export class RecipeRun {
     this.faults = new EnsembleFaultInjector(zoo, plan.disks, [...this.working], () => false);
     this.faults.restartClient = (name) => this.restartProcess(name);
     this.transcript = new Transcript(zoo.simulation, CLIENT_PORT, (entry) => {
-      if (isWrite(entry)) this.faults.onOccurrence(occurrenceAtClient(entry));
+      if (isTrigger(entry, plan)) this.faults.onOccurrence(occurrenceAtClient(entry));
     });
   }
 
@@ -116,14 +131,33 @@ export class RecipeRun {
     faults.healAll();
     Object.assign(conditions, DEFAULT_NETWORK);
     await simulation.run({ until: hasFailed, untilMs: simulation.nowMs + QUIET_MS });
-    const isIdle = (): boolean => hasFailed() || working.size === 0;
-    if (!isIdle()) {
+    if (hasFailed()) return;
+    const auditor = await zoo.settle(zoo.connect('auditor'));
+    if (working.size > 0) {
+      await this.checkProgress(auditor);
+      for (const { controller } of this.history.pending) controller.abort();
+      const isIdle = (): boolean => hasFailed() || working.size === 0;
       await simulation.run({ until: isIdle, untilMs: simulation.nowMs + RECOVERY_LIMIT_MS });
       await simulation.run({ until: hasFailed, untilMs: simulation.nowMs + QUIET_MS });
     }
     if (hasFailed()) return;
     ensure('calls-complete', working.size === 0, `a call of ${[...working].join(' and ')} never ends`);
-    await zoo.settle(zoo.connect('auditor').then(model.check));
+    await zoo.settle(model.check(auditor));
+  }
+
+  private async checkProgress(auditor: ZooKeeper): Promise<void> {
+    const { zoo, model, history } = this;
+    const endMs = zoo.simulation.nowMs + RECOVERY_LIMIT_MS;
+    for (;;) {
+      const stuck: Call[] = [];
+      for (const call of history.pending) {
+        if (!(model.mayWait && (await zoo.settle(model.mayWait(call, auditor))))) stuck.push(call);
+      }
+      if (stuck.length === 0) return;
+      const details = `nothing ends the wait of ${stuck.map(describeCall).join(' and ')}`;
+      ensure('waiters-make-progress', zoo.simulation.nowMs < endMs, details);
+      await zoo.simulation.runFor(QUIET_MS);
+    }
   }
 
   private restartProcess(name: string): void {
@@ -158,6 +192,9 @@ export class RecipeRun {
   }
 }
 
-/** Most requests are reads and pings, whose loss or delay does little harm, so only writes trigger faults. */
-const isWrite = ({ packet }: PacketEntry): boolean =>
-  packet.kind === 'request' && WRITES.includes((packet.details.header as RequestHeader).type);
+/** Most requests are reads and pings, whose loss or delay does little harm, so they trigger no fault. */
+function isTrigger({ packet }: PacketEntry, { strikesWaiters }: RecipePlan): boolean {
+  if (packet.kind !== 'request') return false;
+  const { type } = packet.details.header as RequestHeader;
+  return WRITES.includes(type) || (strikesWaiters && type === OpCode.addWatch);
+}

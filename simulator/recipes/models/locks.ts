@@ -5,6 +5,7 @@
  * - `tokens-increase`, from one exclusive holder to the next.
  * - `inspection-is-current`: a list of contenders includes any client that holds the lock throughout the call.
  * - `no-contender-stays-behind`, after a release, a timeout or an abort.
+ * - `ancestors-stay`: the server never deletes a node above the recipe's directory.
  */
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -16,6 +17,7 @@ import { Semaphore } from '#21-distributed-lock/semaphore.js';
 import {
   describeCall,
   ensure,
+  ensureAncestorStays,
   type History,
   type Interval,
   isWithin,
@@ -92,6 +94,7 @@ function lockModel(open: (client: ZooKeeper, options: Options) => Lock) {
         }
         const left = await open(client, { holder: '', format }).contenders();
         ensure('no-contender-stays-behind', left.length === 0, `the lock still has nodes of ${left}`);
+        if (holds.length > 0) await ensureAncestorStays(client, PATH);
       },
     };
   };

@@ -3,6 +3,8 @@
  *
  * - `open-nodes-exist`, with their latest data, although other clients delete them. No other node stays behind.
  * - `lists-converge` to those nodes.
+ * - `dead-copies-throw`: a list cannot be read once its client's last session has ended.
+ * - `ancestors-stay`, as for the locks.
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
@@ -12,7 +14,12 @@ import { openPersistentNode } from '#13-curator/nodes/persistent-node.js';
 import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
-import { ensure, type RecipeModel, type RecipeProcess } from '#simulator/recipes/recipe-process.js';
+import {
+  ensure,
+  ensureAncestorStays,
+  type RecipeModel,
+  type RecipeProcess,
+} from '#simulator/recipes/recipe-process.js';
 
 const PATH = '/services/payout';
 
@@ -87,12 +94,25 @@ function nodeModel(open: Open) {
           const listed = format(handle.list());
           ensure('lists-converge', listed === expected, `${name} lists [${listed}] instead of [${expected}]`);
         }
+        for (const [{ name, isAlive, hasCrashed }, { handle }] of opened) {
+          if (!isAlive && !hasCrashed) ensure('dead-copies-throw', throws(handle.list), `${name} still has a list`);
+        }
+        if (opened.size > 0) await ensureAncestorStays(client, PATH);
       },
     };
   };
 }
 
 const format = (values: readonly unknown[]): string => values.map(String).sort().join(' ');
+
+function throws(read: () => unknown): boolean {
+  try {
+    read();
+    return false;
+  } catch (error) {
+    return hasErrorCode(error, ErrorCode.SessionExpired);
+  }
+}
 
 /** The delayed request of a crashed process can take the path over, until its session expires. */
 function ignoreTakeover(error: unknown): void {

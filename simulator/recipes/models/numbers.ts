@@ -6,7 +6,7 @@
  * - `ids-are-unique`.
  * - `ids-increase` for one generator, unless it is released or its clock goes back by more than a minute.
  *
- * A counter or a sequence makes no promise once a client has warned that its node may be a container.
+ * These hold even if a lock has created the node of the counter or the sequence as a container.
  */
 import { Counter } from '#21-distributed-lock/counter.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
@@ -18,12 +18,11 @@ import {
   describeCall,
   ensure,
   type History,
-  LONG_TIMEOUT,
+  NO_LIMITS,
   type RecipeModel,
   type RecipeProcess,
 } from '#simulator/recipes/recipe-process.js';
 import type { SeededRandom } from '#simulator/world/seeded-random.js';
-import type { SimulatedMachine } from '#simulator/world/simulated-machine.js';
 
 const PATH = '/orders';
 /** Barely more than there are processes, so that each is reused often. */
@@ -32,14 +31,14 @@ const MAX_CLOCK_STEP_MS = 60_000;
 
 /** Every update adds 1, so a value names the update that wrote it. */
 export function counterModel(history: History, shared: SeededRandom): RecipeModel {
-  const locks = new LocksBelow(shared);
+  const around = sometimesUnderLock(shared);
   const writtenBy = ({ operation, input, result }: Call): number =>
     Number(operation === 'add' ? (result ?? 0) : result ? Number(input) + 1 : 0);
   let highest = 0;
   return {
     start: (process) => {
       const counter = new Counter(process.client, PATH);
-      return locks.around(process, async () => {
+      return around(process, async () => {
         const expected = highest;
         const call = await (process.random.withProbability(1 / 2)
           ? process.call('add', 1, (limits) => counter.add(1, limits))
@@ -48,7 +47,6 @@ export function counterModel(history: History, shared: SeededRandom): RecipeMode
       });
     },
     check: async (client) => {
-      if (locks.hasCausedWarning) return;
       const calls = history.of('add', 'compareAndSet');
       const updates = calls.filter((call) => writtenBy(call) > 0);
       const unknown = calls.filter(({ outcome }) => outcome === 'unknown').length;
@@ -66,21 +64,19 @@ export function counterModel(history: History, shared: SeededRandom): RecipeMode
 }
 
 export function sequenceModel(history: History, shared: SeededRandom): RecipeModel {
-  const locks = new LocksBelow(shared);
+  const around = sometimesUnderLock(shared);
   return {
     start: (process) => {
       const sequence = new Sequence(process.client, PATH, { blockSize: 3 });
       let last = 0;
-      return locks.around(process, async () => {
+      return around(process, async () => {
         const { result } = await process.call('next', '', (limits) => sequence.next(limits));
         if (result === undefined) return;
-        ensure('ids-increase', result > last || locks.hasCausedWarning, `${process.name} got ${result} after ${last}`);
+        ensure('ids-increase', result > last, `${process.name} got ${result} after ${last}`);
         last = result;
       });
     },
-    check: async (client) => {
-      if (!locks.hasCausedWarning) ensureUniqueIds(history, await new Sequence(client, PATH).next());
-    },
+    check: async (client) => ensureUniqueIds(history, await new Sequence(client, PATH).next()),
   };
 }
 
@@ -132,33 +128,20 @@ function ensureUniqueIds(history: History, finalId: number | bigint): void {
   ensure('ids-are-unique', repeated === undefined, `two calls got the ID ${repeated}`);
 }
 
-/** Locks below the recipe's node, which create that node as a container if they come first. */
-class LocksBelow {
-  private readonly isUsed: boolean;
-  private readonly machines = new Set<SimulatedMachine>();
+type Step = () => Promise<void>;
 
-  constructor(shared: SeededRandom) {
-    // The other runs check the promises whatever is logged.
-    this.isUsed = shared.withProbability(1 / 4);
-  }
-
-  get hasCausedWarning(): boolean {
-    const entries = [...this.machines].flatMap(({ logEntries }) => logEntries);
-    return entries.some(({ message }) => message.startsWith(`${PATH} may be a container`));
-  }
-
-  /** Lets some processes take their first step under a lock. */
-  around(process: RecipeProcess, step: () => Promise<void>): () => Promise<void> {
-    if (!this.isUsed) return step;
-    this.machines.add(process.machine);
-    let needsLock = process.random.withProbability(1 / 2);
+/** In half of the runs, each process takes its first step under a lock whose directory is the recipe's node. */
+function sometimesUnderLock(shared: SeededRandom): (process: RecipeProcess, step: Step) => Step {
+  const isUsed = shared.withProbability(1 / 2);
+  return (process, step) => {
+    let needsLock = isUsed;
     return async () => {
       if (!needsLock) return step();
       needsLock = false;
-      const mutex = new Mutex(process.client, `${PATH}/${process.name}`);
-      const { result: lock } = await process.call('acquire', '', (limits) => mutex.acquire(limits), LONG_TIMEOUT);
+      const mutex = new Mutex(process.client, PATH);
+      const { result: lock } = await process.call('acquire', '', (limits) => mutex.acquire(limits), NO_LIMITS);
       await step();
       await lock?.release();
     };
-  }
+  };
 }

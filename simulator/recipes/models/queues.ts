@@ -4,6 +4,7 @@
  * - `written-exactly-once`: a call that succeeds adds one node, one with the outcome `notDone` none, and any other at most one.
  * - `a-done-item-stays-done`: no later `take` returns it.
  * - `the-queue-is-bounded` by `maxItems`.
+ * - `waiters-make-progress`: `take` waits only while the queue is empty, and `put` only while it is full.
  * - `no-item-stays-hidden` behind the claim of a call that has ended.
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
@@ -40,6 +41,10 @@ export function queueModel(history: History, random: SeededRandom): RecipeModel 
       const queue = new Queue(process.client, PATH, options);
       return () => (process.random.withProbability(1 / 2) ? produce(process, queue) : consume(process, queue));
     },
+    mayWait: async ({ operation }, client) => {
+      const size = await new Queue(client, PATH).size();
+      return operation === 'take' ? size === 0 : operation === 'put' && 'maxItems' in options && size >= MAX_ITEMS;
+    },
     check: async (client) => {
       const queue = new Queue(client, PATH);
       const takes = history.of<QueueItem>('take');
@@ -63,8 +68,9 @@ export function queueModel(history: History, random: SeededRandom): RecipeModel 
 }
 
 async function consume(process: RecipeProcess, queue: Queue): Promise<void> {
+  // Only the first process may wait for long, so that another can add an item.
   const { result: item } = await process.call('take', '', (limits) =>
-    queue.take(limits.signal ? limits : TAKE_TIMEOUT),
+    queue.take(process.isFirst ? limits : TAKE_TIMEOUT),
   );
   if (!item) return;
   await process.pause();
