@@ -52,8 +52,9 @@ test('a file in UTF-16 without a byte order mark is refused', () => {
   expect(() => readClientConfiguration('client.cfg', new Map(), {})).toThrow('client.cfg, line 1 has a NUL character');
 });
 
-test('a misspelled boolean causes a warning', () => {
-  expect(read('-Dzookeeper.client.secure=yes').warnings).toEqual([expect.stringContaining('should be true or false')]);
+test.each(['client.secure', 'ssl.hostnameVerification'])('a misspelled value does not turn %s off', (key) => {
+  const overrides = new Map([['zookeeper.client.secure', 'true']]).set(`zookeeper.${key}`, 'yes');
+  expect(() => readClientConfiguration(null, overrides)).toThrow(`${key} is "yes", but must be true or false`);
 });
 
 test("Java's default trust store replaces the public CAs", () => {

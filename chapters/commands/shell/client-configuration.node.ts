@@ -98,7 +98,8 @@ function readTls(values: PropertyMap, warn: Warn): ConnectionOptions | false {
   const getString = (key: string): string => values.get(`zookeeper.${key}`) ?? '';
   const getBoolean = (key: string, defaultValue: boolean): boolean => {
     const text = getString(key).trim();
-    if (!/^(true|false|)$/i.test(text)) warn(`zookeeper.${key} is "${text}", but should be true or false; using false`);
+    if (!/^(true|false|)$/i.test(text))
+      throw new CommandLineError(`zookeeper.${key} is "${text}", but must be true or false.`);
     return text === '' ? defaultValue : isTrue(text);
   };
   if (!getBoolean('client.secure', false)) return false;
