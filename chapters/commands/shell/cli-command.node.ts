@@ -1,8 +1,7 @@
 /**
  * The `zoowalk cli` command: runs the shell interactively, on a script from standard input, or for a single command.
  */
-import { isUtf8 } from 'node:buffer';
-import { createReadStream, createWriteStream, existsSync, readFileSync } from 'node:fs';
+import { createReadStream, createWriteStream } from 'node:fs';
 import { constants } from 'node:os';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -110,21 +109,12 @@ async function runCli(args: readonly string[], version: string): Promise<number>
     return stopped.reason ?? ShellExitCode.failure;
   }
   if (command.length === 0) await runRepl(shell, stopped);
-  else if (!stopped.aborted) await shell.run(checkEncoding(command, shell));
+  else if (!stopped.aborted) await shell.run(command.map(markInvalidBytes));
   await shell.close();
   // Ctrl-C is the normal way to end `watch`.
   const isWatchEnded = command[0] === 'watch' && stopped.reason === ShellExitCode.interrupted;
   if (stopped.aborted && !isWatchEnded) return stopped.reason;
   return hasLostOutput ? ShellExitCode.failure : shell.exitCode;
-}
-
-/** Node.js has replaced any invalid bytes in the arguments with U+FFFD. Only Linux still shows the original ones. */
-function checkEncoding(words: readonly string[], shell: Shell): readonly string[] {
-  if (!words.join().includes('\ufffd')) return words;
-  if (existsSync('/proc/self/cmdline') && !isUtf8(readFileSync('/proc/self/cmdline')))
-    return words.map(markInvalidBytes);
-  shell.warn('an argument contains U+FFFD, which may stand for invalid UTF-8.');
-  return words;
 }
 
 /** @returns a signal that is aborted when the process receives one, with the exit code as its reason */

@@ -6,7 +6,7 @@ import { parseArgs, tokenize } from '#commands/shell/command-line.js';
 import { escapeControlCharacters } from '#runtime/printable.js';
 
 test('a line is tokenized as in Apache’s shell', () => {
-  expect(tokenize('  create /a  "two words" \'and "more"\' {"a":1} x"y ""')).toEqual([
+  expect(tokenize('  create /a  "two words" \'and "more"\' {"a":1} x"y ""').words).toEqual([
     'create',
     '/a',
     'two words',
@@ -15,12 +15,12 @@ test('a line is tokenized as in Apache’s shell', () => {
     'x"y',
     '',
   ]);
-  expect(tokenize('   ')).toEqual([]);
+  expect(tokenize('   ').words).toEqual([]);
 });
 
 test('options can appear anywhere, be combined, and take values', () => {
   const read = (line: string) => {
-    const { flags, args } = parseArgs(tokenize(line), 's e w v: add:');
+    const { flags, args } = parseArgs(tokenize(line).words, 's e w v: add:');
     return [Object.fromEntries(flags), args];
   };
   expect(read('/a -s x -v 3')).toEqual([{ s: '', v: '3' }, ['/a', 'x']]);
@@ -57,5 +57,5 @@ test('control characters in node data are escaped', () => {
 });
 
 test('parses more words than a call can have arguments', () => {
-  expect(parseArgs(tokenize(`--${' a'.repeat(150_000)}`), '').args.length).toBe(150_000);
+  expect(parseArgs(tokenize(`--${' a'.repeat(150_000)}`).words, '').args.length).toBe(150_000);
 });

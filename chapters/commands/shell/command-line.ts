@@ -7,36 +7,58 @@ export class CommandLineError extends Error {
 /** Option values by name, without the dash. An option that takes no value maps to the empty string. */
 export type Flags = ReadonlyMap<string, string>;
 
-export type Warn = (message: string) => void;
-
 export interface ParsedArgs {
   readonly flags: Flags;
   readonly args: readonly string[];
 }
 
-/** Only ASCII whitespace separates words, because that is all that `\s` matches in Java. */
-const WORD = /"([^"]*)"\s?|'([^']*)'\s?|[^"' \t-\r][^ \t-\r]*/g;
-export const UNICODE_WORD = /"([^"]*)"|'([^']*)'|[^"'\s]\S*/g;
+/** A quoted word, a comment or a bare word. Only ASCII whitespace ends one, because that is all that `\s` matches in Java. */
+const TOKEN = /(?:"([^"]*)"|'([^']*)'|#((?:[ \t].*)?))(?![^ \t-\r])|[^ \t-\r]+/gs;
+
+export interface CommandLine {
+  readonly words: readonly string[];
+  /** The text after a `#` that stands alone and is not quoted. */
+  readonly comment?: string;
+}
 
 /**
  * Splits a line into words. A word that starts with a quote extends to the matching quote, and both quotes are removed.
- * A quote without a match is dropped.
  *
+ * @throws {CommandLineError} if the quotes are ambiguous. The message repeats no word, because one may be a password.
  * @apache ZooKeeperMain.MyCommandOptions#parseCommand
  */
-export const tokenize = (line: string, pattern = WORD): string[] =>
-  Array.from(line.trimStart().matchAll(pattern), ([word, double, single]) => double ?? single ?? word);
+export function tokenize(line: string): CommandLine {
+  const words: string[] = [];
+  let previous = '';
+  for (const [token, double, single, comment] of line.trimStart().matchAll(TOKEN)) {
+    const quoted = double ?? single;
+    if (comment !== undefined && !closesQuote(comment, previous)) return { words, comment };
+    if (comment !== undefined || (quoted === undefined && /^["']/.test(token)))
+      throw new CommandLineError(
+        'Unmatched quote. Enclose the whole word in a kind of quote that it does not contain.',
+      );
+    if (quoted !== undefined && isOption(quoted) && !words.includes('--'))
+      throw new CommandLineError(
+        'A quoted word starts with a dash. Put -- before a value, and do not quote an option.',
+      );
+    words.push(quoted ?? token);
+    previous = quoted === undefined ? token : '';
+  }
+  return { words };
+}
 
-/** Whether a word starts with a quote that is not closed at the end of a word. */
-export const hasStrayQuote = (line: string): boolean =>
-  /["']/.test(line.replaceAll(/(?:"[^"]*"|'[^']*')(?!\S)|[^"'\s][^ \t-\r]*/g, ''));
+/** In `key="a # b"`, the `#` is probably meant as part of the value. */
+const closesQuote = (comment: string, word: string): boolean =>
+  ['"', "'"].some((quote) => word.split(quote).length % 2 === 0 && comment.includes(quote));
+
+const isOption = (word: string): boolean => /^-./.test(word) && !isInteger(word);
 
 export const isInteger = (word: string): boolean => /^-?\d+$/.test(word);
 
 /**
  * Separates options from positional arguments, in any order. Negative numbers and everything after `--` are positional.
  * @param optionSpec space-separated option names; a trailing colon marks one that takes a value: `s w v:`
- * @throws {CommandLineError} if an option is unknown or its value is missing
+ * @throws {CommandLineError} if an option is unknown, lacks its value, or has two different ones
  */
 export function parseArgs(words: readonly string[], optionSpec: string): ParsedArgs {
   const takesValue = new Map(optionSpec.split(' ').map((name) => [name.replace(':', ''), name.endsWith(':')]));
@@ -45,16 +67,16 @@ export function parseArgs(words: readonly string[], optionSpec: string): ParsedA
   const rest = words.values();
   for (const token of rest) {
     if (token === '--') return { flags, args: [...positionals, ...rest] };
-    if (!/^-./.test(token) || isInteger(token)) positionals.push(token);
-    else readOption(token, rest);
+    if (isOption(token)) readOption(token, rest);
+    else positionals.push(token);
   }
   return { flags, args: positionals };
 
   function readOption(token: string, remaining: Iterator<string, undefined>): void {
+    // The word is not shown, because `addauth` may have got it as part of a password.
+    if (optionSpec === '') throw new CommandLineError('This command has no options. Put -- before a leading dash.');
     const [, name = '', inlineValue] = /^--?([^=]*)(?:=(.*))?$/s.exec(token) ?? [];
-    // `-e=false` must not turn the option on.
-    const isOn = /^(true|yes|y|on|1)$/i.test(inlineValue ?? 'on');
-    if (!isOn && !takesValue.get(name)) throw new CommandLineError(`Unknown option ${token}.`);
+    if (inlineValue !== undefined && !takesValue.get(name)) throw new CommandLineError(`Unknown option ${token}.`);
     if (!takesValue.has(name)) {
       // Single-letter flags can be combined, as in -se.
       const letters = [...name];
@@ -66,6 +88,8 @@ export function parseArgs(words: readonly string[], optionSpec: string): ParsedA
     }
     const value = takesValue.get(name) ? (inlineValue ?? remaining.next().value) : '';
     if (value === undefined) throw new CommandLineError(`Option ${token} requires a value.`);
+    if ((flags.get(name) ?? value) !== value)
+      throw new CommandLineError(`Option -${name} has two values. Give it once, and join a list with commas.`);
     flags.set(name, value);
   }
 }

@@ -1,9 +1,9 @@
 /** Converts node data to and from text, base64 and JSON, and formats it as a hex dump. */
 import { Buffer } from 'node:buffer';
-import { CommandLineError, type Warn } from '#commands/shell/command-line.js';
+import { CommandLineError } from '#commands/shell/command-line.js';
 
 /** The npm package `buffer`, which a browser uses, has no `isUtf8`. */
-const isUtf8 = (bytes: Buffer): boolean => Buffer.from(bytes.toString()).equals(bytes);
+export const isUtf8 = (bytes: Buffer): boolean => Buffer.from(bytes.toString()).equals(bytes);
 
 /** Prints `null` for a node with null data, as Apache's shell does. */
 export const formatData = (data: Buffer | null): string => (data === null ? 'null' : data.toString());
@@ -15,24 +15,20 @@ export const dataToJson = (data: Buffer | null): JsonData =>
   data === null ? null : isUtf8(data) ? data.toString() : { base64: data.toString('base64') };
 
 /** @throws {CommandLineError} if the data cannot be stored exactly */
-export function dataFromJson(data: JsonData, warn: Warn): Buffer | string | null {
+export function dataFromJson(data: JsonData): Buffer | string | null {
   if (data === null) return null;
-  return typeof data === 'string' ? checkedText(data) : decodeBase64(data.base64, warn);
+  return typeof data === 'string' ? checkedText(data) : decodeBase64(data.base64);
 }
 
 /**
  * Accepts the URL-safe alphabet, any padding, and whitespace, which the `base64` program inserts.
  * @throws {CommandLineError} if `Buffer.from` would silently drop some of the data
  */
-export function decodeBase64(text: string, warn: Warn): Buffer {
+export function decodeBase64(text: string): Buffer {
   const data = Buffer.from(text, 'base64');
   const given = text.replaceAll(/[\s=]/g, '').replaceAll('-', '+').replaceAll('_', '/');
-  const encoded = data.toString('base64').replaceAll('=', '');
-  if (given === encoded) return data;
-  const hasOnlyStrayCharacters = encoded !== '' && given.replaceAll(/[^\w+/]/g, '') === encoded;
-  const hasOnlyStrayBits = !/[^\w+/=-]/.test(text) && given.length === encoded.length;
-  if (!hasOnlyStrayCharacters && !hasOnlyStrayBits) throw new CommandLineError('The data is not valid base64.');
-  warn('ignored stray characters or bits in the base64 data.');
+  if (given !== data.toString('base64').replaceAll('=', ''))
+    throw new CommandLineError('The data is not valid base64.');
   return data;
 }
 
@@ -42,13 +38,12 @@ export const decodeText = (bytes: Buffer): string => (isUtf8(bytes) ? `${bytes}`
 /** Node.js decodes invalid bytes as U+FFFD, which is a valid character. A lone surrogate is not. */
 export const markInvalidBytes = (decoded: string): string => decoded.replaceAll('\ufffd', '\udcff');
 
-/** UTF-8 cannot encode a lone surrogate. */
-export const isValidText = (text: string): boolean => !/\p{Surrogate}/u.test(text);
-
-/** @throws {CommandLineError} if the text cannot be stored exactly */
+/** @throws {CommandLineError} if the text has a lone surrogate, which UTF-8 cannot encode */
 export function checkedText(text: string): string {
-  if (isValidText(text)) return text;
-  throw new CommandLineError('The input is not valid UTF-8. Convert it, or give binary data in base64.');
+  if (text.isWellFormed()) return text;
+  throw new CommandLineError(
+    'The input is not valid UTF-8, or has a U+FFFD that may stand for invalid bytes. Use base64 with set -b, or a script in UTF-8.',
+  );
 }
 
 const ROW_BYTES = 16;

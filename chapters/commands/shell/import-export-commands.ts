@@ -7,7 +7,7 @@ import { checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 import { formatAclEntry, parseAclEntry } from '#commands/shell/acl-parser.js';
-import { CommandLineError, type Warn } from '#commands/shell/command-line.js';
+import { CommandLineError } from '#commands/shell/command-line.js';
 import { dataFromJson, dataToJson, type JsonData } from '#commands/shell/data-format.js';
 import { formatShellError } from '#commands/shell/error-format.js';
 import type { CommandContext, ShellCommand } from '#commands/shell/shell-command.js';
@@ -74,10 +74,10 @@ const importNodes: ShellCommand = {
   minArgs: 1,
   maxArgs: 2,
   async run(context) {
-    const { client, flags, args, printStderr, warn, files, signal, progress } = context;
+    const { client, flags, args, printStderr, files, signal, progress } = context;
     const [file = '', target] = args;
     progress.verb = 'Imported';
-    const nodes = parseExportFile(await files.read(file), file, target && checkedPath(target), warn);
+    const nodes = parseExportFile(await files.read(file), file, target === undefined ? target : checkedPath(target));
     const [root] = nodes;
     if (root === undefined) throw new CommandLineError(`${file} contains no nodes.`);
     const overwrites = flags.has('f');
@@ -110,7 +110,7 @@ export const importExportCommands = { export: exportNodes, import: importNodes }
  * @returns the nodes in file order
  * @throws {CommandLineError} if a line is invalid; the message gives its number
  */
-function parseExportFile(text: string, file: string, target: string | undefined, warn: Warn): ImportNode[] {
+function parseExportFile(text: string, file: string, target: string | undefined): ImportNode[] {
   const byExportedPath = new Map<string, ImportNode>();
   for (const [index, line] of text.split('\n').entries()) {
     if (line.trim() === '') continue;
@@ -122,7 +122,7 @@ function parseExportFile(text: string, file: string, target: string | undefined,
       if (!parent && byExportedPath.size > 0)
         throw new CommandLineError(`the parent ${parentOf(path)} must appear on an earlier line.`);
       const targetPath = parent ? childPath(parent.path, path.slice(path.lastIndexOf('/') + 1)) : target || path;
-      const node = { path: targetPath, data: dataFromJson(data, warn), acl: acl?.map(parseAclEntry), children: [] };
+      const node = { path: targetPath, data: dataFromJson(data), acl: acl?.map(parseAclEntry), children: [] };
       if (node.acl?.some(hasMaskedDigest)) throw new CommandLineError(MASKED_DIGEST_MESSAGE);
       parent?.children.push(node);
       byExportedPath.set(path, node);
@@ -152,11 +152,11 @@ async function importIntoRoot(
   oldData: Buffer | null,
   overwrites: boolean,
 ): Promise<void> {
-  const { client, progress, printStderr, warn } = context;
+  const { client, progress, printStderr } = context;
   const data = Buffer.from(root.data ?? '');
   if (!data.equals(Buffer.from(oldData ?? '')) && (overwrites || data.length > 0)) {
-    if (oldData?.length && !overwrites) warn('/ keeps its data. Use -f to overwrite it.');
-    else await progress.change(() => client.setData('/', root.data)).catch(progress.skip);
+    if (oldData?.length && !overwrites) throw new CommandLineError('/ has other data. Use -f to overwrite it.');
+    await progress.change(() => client.setData('/', root.data)).catch(progress.skip);
   }
   if (root.acl) printStderr('/ already exists, so it keeps its ACL.');
   for (const child of root.children) await importSubtree(context, child, { mayExist: overwrites });

@@ -95,8 +95,8 @@ const listquota: ShellCommand = {
   usage: 'path',
   description: 'shows the quota of a path and its current usage',
   minArgs: 1,
-  async run({ client, chroot, args: [path = ''], print, printStderr, warn }) {
-    if (chroot !== '') warn(outsideChroot(chroot));
+  async run({ client, chroot, args: [path = ''], print, printStderr }) {
+    if (chroot !== '') throw new CommandLineError(outsideChroot(chroot));
     printStderr(`absolute path is ${limitsPath(path)}`);
     const limits = await readTextOrNull(client, limitsPath(path));
     if (limits === null) {
@@ -117,8 +117,8 @@ const delquota: ShellCommand = {
   options: 'n b N B',
   minArgs: 1,
   maxArgs: 1,
-  async run({ client, chroot, flags, args: [path = ''], print, signal, warn }) {
-    if (chroot !== '') warn(outsideChroot(chroot));
+  async run({ client, chroot, flags, args: [path = ''], print, signal }) {
+    if (chroot !== '') throw new CommandLineError(outsideChroot(chroot));
     const limits = await readTextOrNull(client, limitsPath(path));
     signal.throwIfAborted();
     if (limits === null) {

@@ -5,7 +5,8 @@ import { formatPerms } from '#06-network-protocol/znode/acls.js';
 import { childPath } from '#06-network-protocol/znode/paths.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { formatAclEntry } from '#commands/shell/acl-parser.js';
-import { dataToJson, formatData, hexDump } from '#commands/shell/data-format.js';
+import { CommandLineError } from '#commands/shell/command-line.js';
+import { dataToJson, formatData, hexDump, isUtf8 } from '#commands/shell/data-format.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
 import { formatStat, statToJson } from '#commands/shell/stat-printer.js';
 import { walkSubtree } from '#commands/shell/subtree-walk.js';
@@ -17,8 +18,10 @@ const get: ShellCommand = {
   description: "prints a node's data; -s also prints its stat, -w sets a watch, -b prints base64, -x prints a hex dump",
   options: 's w b x',
   minArgs: 1,
-  async run({ client, flags, args: [path = ''], print, watch }) {
+  async run({ client, flags, args: [path = ''], print, watch, json }) {
     const { data, stat } = await client.getData(path, flags.has('w') ? { watch } : {});
+    if (data !== null && !isUtf8(data) && !json && !flags.has('x') && !flags.has('b'))
+      throw new CommandLineError(`The data of ${path} is not UTF-8. Use -b for base64, or -x for a hex dump.`);
     if (data !== null && flags.has('x')) print(hexDump(data));
     else print(data !== null && flags.has('b') ? data.toString('base64') : formatData(data));
     if (flags.has('s')) print(formatStat(stat));

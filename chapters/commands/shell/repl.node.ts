@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import type { Key } from 'node:readline';
 import { createInterface } from 'node:readline/promises';
 import { styleText } from 'node:util';
-import { decodeText } from '#commands/shell/data-format.js';
+import { decodeText, markInvalidBytes } from '#commands/shell/data-format.js';
 import type { Shell } from '#commands/shell/shell.js';
 import { escapeControlCharacters } from '#runtime/printable.js';
 
@@ -22,7 +22,7 @@ export async function runRepl(shell: Shell, stopped: AbortSignal): Promise<void>
   // Read bytes, because readline would hide invalid UTF-8, and end a line at U+2028.
   if (!isTerminal) process.stdin.setEncoding('latin1');
   const decode = (line: string): string =>
-    isTerminal ? restoreSeparators(line) : decodeText(Buffer.from(line, 'latin1'));
+    isTerminal ? markInvalidBytes(restoreSeparators(line)) : decodeText(Buffer.from(line, 'latin1'));
   const input = createInterface({
     input: process.stdin,
     ...(isTerminal && {

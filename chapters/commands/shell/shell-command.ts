@@ -2,14 +2,8 @@
 
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import {
-  CommandLineError,
-  type Flags,
-  isInteger,
-  type ParsedArgs,
-  parseArgs,
-  type Warn,
-} from '#commands/shell/command-line.js';
+import { CommandLineError, type Flags, type ParsedArgs, parseArgs } from '#commands/shell/command-line.js';
+import { checkedText } from '#commands/shell/data-format.js';
 import type { Progress } from '#commands/shell/progress.js';
 
 export interface ShellCommand {
@@ -20,10 +14,8 @@ export interface ShellCommand {
   readonly options?: string;
   /** The number of required positional arguments. Default: 0. */
   readonly minArgs?: number;
-  /** The most positional arguments. Surplus words are ignored, with a warning if this is set. */
+  /** The most positional arguments. Every command that writes sets it. The others ignore surplus words. */
   readonly maxArgs?: number;
-  /** Whether the surplus words look like the rest of a value. The command is then refused. */
-  readonly isCutShort?: (surplus: string) => boolean;
   /** Whether the command streams results through `printJson` instead of returning one. */
   readonly isStreaming?: true;
   /**
@@ -40,13 +32,14 @@ export interface CommandContext {
   readonly chroot: string;
   readonly flags: Flags;
   readonly args: readonly string[];
+  readonly comment: string | undefined;
+  readonly json: boolean;
   /** Prints a line of human-readable output. Does nothing in JSON mode. */
   readonly print: (line: string) => void;
   /** Prints one value of a streaming command. Does nothing outside JSON mode. */
   readonly printJson: (value: unknown) => void;
   /** Prints a status message. */
   readonly printStderr: (line: string) => void;
-  readonly warn: Warn;
   /** The watcher for watches that a command sets. It prints their events. */
   readonly watch: Watcher;
   /** Aborted when the command is interrupted. A command with many requests checks it between them. */
@@ -65,26 +58,18 @@ export interface ShellFiles {
 }
 
 /** @throws {CommandLineError} if the words do not fit the command */
-export function parseCommand(name: string, command: ShellCommand, words: readonly string[], warn: Warn): ParsedArgs {
-  const { flags, args } = parseArgs(words, command.options ?? '');
-  if (args.length < (command.minArgs ?? 0)) throw new CommandLineError(`${name} ${command.usage}`);
-  const rest = args.slice(command.maxArgs ?? args.length).join(' ');
-  // Apache's shell ignores surplus words, so scripts use them as comments.
-  const surplus = rest.replace(/(^| )#.*/s, '');
-  if (surplus !== '' && command.isCutShort?.(surplus))
-    throw new CommandLineError('Too many arguments. Quote a value with spaces, and join a list with commas.');
-  if (isInteger(surplus) && command.options?.includes('v:'))
-    warn(`ignored ${surplus}. Use -v to check a version, or quotes to join words.`);
-  // These words are not shown, because they may be part of a password.
-  else if (surplus !== '') warn('ignored the surplus words. Quote an argument that contains spaces.');
+export function parseCommand(name: string, command: ShellCommand, words: readonly string[]): ParsedArgs {
+  const { usage, options = '', minArgs = 0, maxArgs } = command;
+  const { flags, args } = parseArgs(words, options);
+  if (args.length < minArgs) throw new CommandLineError(`${name} ${usage}`);
+  if (maxArgs === undefined) return { flags, args };
+  if (args.length > maxArgs) {
+    // The words are not shown, because they may be part of a password.
+    const versionAdvice = options.includes('v:') ? ' Pass a version with -v.' : '';
+    throw new CommandLineError(`Too many arguments. ${QUOTING_ADVICE}${versionAdvice} Usage: ${name} ${usage}`);
+  }
+  for (const word of words) checkedText(word);
   return { flags, args };
 }
 
-/** Whether the words fit the command, and no space precedes its path. */
-export function acceptsWords(command: ShellCommand | undefined, words: readonly string[]): boolean {
-  try {
-    return command !== undefined && !/^\s+\//.test(parseCommand('', command, words, () => {}).args[0] ?? '');
-  } catch {
-    return false;
-  }
-}
+export const QUOTING_ADVICE = 'Put a value or path with spaces in "quotes", and join a list with commas.';

@@ -9,14 +9,14 @@ import { childPath, parentOf } from '#06-network-protocol/znode/paths.js';
 import { parseConnectString } from '#10-client-cnxn/session/connect-string.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { CommandLineError, hasStrayQuote, tokenize, UNICODE_WORD } from '#commands/shell/command-line.js';
+import { type CommandLine, CommandLineError, isInteger, tokenize } from '#commands/shell/command-line.js';
 import { errorToJson, formatShellError } from '#commands/shell/error-format.js';
 import { importExportCommands } from '#commands/shell/import-export-commands.js';
 import { Interruption, untilAbandoned } from '#commands/shell/interruption.js';
 import { Progress } from '#commands/shell/progress.js';
 import { quotaCommands } from '#commands/shell/quota-commands.js';
 import { readCommands } from '#commands/shell/read-commands.js';
-import { acceptsWords, parseCommand, type ShellCommand, type ShellFiles } from '#commands/shell/shell-command.js';
+import { parseCommand, type ShellCommand, type ShellFiles } from '#commands/shell/shell-command.js';
 import { tree } from '#commands/shell/tree-command.js';
 import { watchCommands } from '#commands/shell/watch-commands.js';
 import { writeCommands } from '#commands/shell/write-commands.js';
@@ -49,6 +49,9 @@ const HISTORY_LINES = 11;
 
 const HELP_WIDTH = 79;
 
+/** A command that was copied from a web page may have no-break spaces between its words. */
+const NON_ASCII_SPACE = /[^\S \t-\r]/;
+
 /** The commands that control the shell itself and need no connection. */
 const BUILTIN_COMMANDS = {
   connect: { usage: 'host:port', description: 'connects to another server, or to a comma-separated list of servers' },
@@ -80,8 +83,6 @@ type BuiltinCommand = Exclude<keyof typeof BUILTIN_COMMANDS, 'quit' | 'exit'>;
 const isQuitCommand = (name: string): boolean => name === 'quit' || name === 'exit';
 const isBuiltin = (name: string): name is BuiltinCommand =>
   Object.hasOwn(BUILTIN_COMMANDS, name) && !isQuitCommand(name);
-const isValidCommand = ([name = '', ...rest]: readonly string[]): boolean =>
-  Object.hasOwn(BUILTIN_COMMANDS, name) || acceptsWords(COMMANDS.get(name), rest);
 
 export class Shell {
   /** The exit code of the last command. `quit` does not change it. */
@@ -141,27 +142,19 @@ export class Shell {
 
   /** Adds a line to the history and executes it. */
   async executeLine(line: string): Promise<void> {
-    if (line.trim() === '') return;
+    if (/^\s*(#|$)/.test(line)) return;
     this.lines.push(line);
-    await this.run(this.split(line));
+    await this.run(line);
   }
 
-  private split(line: string): string[] {
-    if (hasStrayQuote(line)) this.warn('ignored a quote that is not closed at the end of a word.');
-    const [words, unicodeWords] = [tokenize(line), tokenize(line, UNICODE_WORD)];
-    // A command that was copied from a web page may have no-break spaces between its words.
-    if (isValidCommand(words) || !isValidCommand(unicodeWords)) return words;
-    this.warn('took a space that is not ASCII for the end of a word.');
-    return unicodeWords;
-  }
-
-  /** Executes a tokenized command and sets `exitCode`. */
-  async run(words: readonly string[]): Promise<void> {
+  /** Executes a line, or the words of a program's arguments, which have no quotes or comments. Sets `exitCode`. */
+  async run(input: string | readonly string[]): Promise<void> {
     const { signal } = this.interruptController;
     const clock = this.client?.world.clock;
     const progress = new Progress(signal, (error) => this.printError(error));
     try {
-      await untilAbandoned(this.dispatch(words, progress), signal, clock);
+      const line = typeof input === 'string' ? tokenize(input) : { words: input };
+      await untilAbandoned(this.dispatch(line, progress), signal, clock);
       if (progress.hasSkipped) this.fail(progress.summary, ShellExitCode.failure);
     } catch (error) {
       if (error instanceof Interruption) {
@@ -171,9 +164,12 @@ export class Shell {
         if (progress.mayHaveChanged) this.printError(`Stopped before the end. ${progress.summary}`);
       }
     }
+    if (this.exitCode !== ShellExitCode.success && NON_ASCII_SPACE.test(`${input}`.trimStart()))
+      this.printError('The line has a non-ASCII space, which does not separate words. If it should, type it again.');
   }
 
-  private async dispatch([name = '', ...rest]: readonly string[], progress: Progress): Promise<void> {
+  private async dispatch(line: CommandLine, progress: Progress): Promise<void> {
+    const [name = '', ...rest] = line.words;
     this.options.checkCommand?.(name, rest);
     if (isQuitCommand(name)) {
       this.hasExited = true;
@@ -182,8 +178,8 @@ export class Shell {
     }
     this.exitCode = ShellExitCode.success;
     const command = COMMANDS.get(name);
-    if (command) await this.runCommand(name, command, rest, progress);
-    else if (name === 'redo') await this.redo(rest[0], progress);
+    if (command) await this.runCommand(command, line, progress);
+    else if (name === 'redo') await this.redo(rest.join(' '), progress);
     else if (isBuiltin(name)) this.printBuiltinOutput(await this.runBuiltin(name, rest));
     else
       this.fail(
@@ -201,18 +197,11 @@ export class Shell {
     this.options.printStderr(this.options.json ? JSON.stringify(errorToJson(error)) : formatShellError(error));
   }
 
-  readonly warn = (warning: string): void =>
-    this.options.printStderr(this.options.json ? JSON.stringify({ warning }) : `Warning: ${warning}`);
-
-  private async runCommand(
-    name: string,
-    command: ShellCommand,
-    rest: readonly string[],
-    progress: Progress,
-  ): Promise<void> {
+  private async runCommand(command: ShellCommand, line: CommandLine, progress: Progress): Promise<void> {
+    const [name = '', ...rest] = line.words;
     const { json, print, printStderr, files } = this.options;
     const { signal } = this.interruptController;
-    const { flags, args } = parseCommand(name, command, rest, this.warn);
+    const { flags, args } = parseCommand(name, command, rest);
     if (this.client === null) throw new CommandLineError('Not connected');
     const printJson = (value: unknown): void => print(JSON.stringify(value));
     const result = await command.run({
@@ -220,8 +209,9 @@ export class Shell {
       chroot: parseConnectString(this.host).chroot,
       flags,
       args,
+      comment: line.comment,
+      json,
       printStderr,
-      warn: this.warn,
       files,
       signal,
       outputClosed: this.outputController.signal,
@@ -236,14 +226,20 @@ export class Shell {
   }
 
   /** @returns the lines to print */
-  private async runBuiltin(name: BuiltinCommand, [word]: readonly string[]): Promise<string[]> {
+  private async runBuiltin(name: BuiltinCommand, [word, surplus]: readonly string[]): Promise<string[]> {
     if (name === 'version') return [`ZooKeeper CLI version: ${this.options.version}`];
     if (name === 'help') return this.help(word);
     if (name === 'history') return this.lines.map((line, index) => `${index} - ${line}`).slice(-HISTORY_LINES);
+    if (name === 'connect' && surplus !== undefined) {
+      // As after any failed connect, the rest of a script must not run on the previous server.
+      await this.close();
+      throw new CommandLineError('Too many arguments. Use one word, such as zoo1:2181,zoo2:2181/chroot');
+    }
     if (name === 'connect') await this.connect(word ?? this.host);
     else if (name === 'close') await this.close();
     else if (word === undefined) return [`printwatches is ${this.printWatches ? 'on' : 'off'}`];
-    else this.printWatches = word === 'on';
+    else if (word === 'on' || word === 'off') this.printWatches = word === 'on';
+    else throw new CommandLineError('printwatches on|off');
     return [];
   }
 
@@ -252,15 +248,16 @@ export class Shell {
     for (const line of json ? [JSON.stringify(lines)] : lines) print(line);
   }
 
-  private async redo(historyIndex: string | undefined, progress: Progress): Promise<void> {
-    const line = this.lines[Number(historyIndex ?? Number.NaN)];
+  private async redo(historyIndex: string, progress: Progress): Promise<void> {
+    if (!isInteger(historyIndex)) throw new CommandLineError('redo cmdno');
+    const line = this.lines[Number(historyIndex)];
     // The last history entry is this redo itself.
     if (line === undefined || Number(historyIndex) === this.lines.length - 1)
       throw new CommandLineError('Command index out of range');
-    const words = this.split(line);
-    if (words[0] === 'redo') throw new CommandLineError('No redoing redos');
+    const repeated = tokenize(line);
+    if (repeated.words[0] === 'redo') throw new CommandLineError('No redoing redos');
     this.lines[this.lines.length - 1] = line;
-    await this.dispatch(words, progress);
+    await this.dispatch(repeated, progress);
   }
 
   private help(name: string | undefined): string[] {

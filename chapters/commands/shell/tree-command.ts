@@ -1,7 +1,6 @@
 /** The `tree` command, which draws a subtree. */
 import type { Buffer } from 'node:buffer';
 import { dataToJson, type JsonData } from '#commands/shell/data-format.js';
-import { formatShellError } from '#commands/shell/error-format.js';
 import type { ShellCommand } from '#commands/shell/shell-command.js';
 import { getDataOrNull, walkSubtree } from '#commands/shell/subtree-walk.js';
 
@@ -11,14 +10,13 @@ export const tree: ShellCommand = {
   usage: 'path',
   description: "draws a subtree, with a preview of each node's data",
   minArgs: 1,
-  async run({ client, args: [path = ''], print, signal, outputClosed, progress, warn }) {
+  async run({ client, args: [path = ''], print, signal, outputClosed, progress }) {
     const nodes: { path: string; data: JsonData }[] = [];
     /** For each depth, whether the current node at that depth has a later sibling. */
     const hasNextSibling: boolean[] = [];
     const unvisitedCounts = [1];
     for await (const node of walkSubtree(client, path, { signal })) {
-      if (node.readError && node.depth === 0) progress.skip(node.readError);
-      else if (node.readError) warn(formatShellError(node.readError));
+      if (node.readError) progress.skip(node.readError);
       if (outputClosed.aborted) break;
       const read = node.readError ? null : await getDataOrNull(client, node.path).catch(progress.skip);
       const data = read?.data ?? null;

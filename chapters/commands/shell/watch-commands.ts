@@ -29,8 +29,9 @@ const removewatches: ShellCommand = {
   options: 'c d p r a l',
   minArgs: 1,
   async run({ client, flags, args: [path = ''] }) {
-    const type = Object.entries(WATCH_TYPE_FLAGS).find(([flag]) => flags.has(flag))?.[1] ?? 'any';
-    await client.removeWatches(path, { type, local: flags.has('l') });
+    const types = Object.entries(WATCH_TYPE_FLAGS).filter(([flag]) => flags.has(flag));
+    if (types.length > 1) throw new CommandLineError('Specify only one of -c, -d, -p, -r and -a.');
+    await client.removeWatches(path, { type: types[0]?.[1] ?? 'any', local: flags.has('l') });
   },
 };
 

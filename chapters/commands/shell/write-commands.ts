@@ -3,12 +3,10 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { ANY_VERSION } from '#10-client-cnxn/zookeeper.js';
 import { parseAcl } from '#commands/shell/acl-parser.js';
 import { CommandLineError, type Flags, isInteger } from '#commands/shell/command-line.js';
-import { checkedText, decodeBase64, formatData, isValidText } from '#commands/shell/data-format.js';
+import { decodeBase64, formatData } from '#commands/shell/data-format.js';
 import { deleteSubtree, setSubtreeAcl } from '#commands/shell/recursive-writes.js';
-import type { ShellCommand } from '#commands/shell/shell-command.js';
+import { QUOTING_ADVICE, type ShellCommand } from '#commands/shell/shell-command.js';
 import { formatStat, statToJson } from '#commands/shell/stat-printer.js';
-
-const isAclEntry = (surplus: string): boolean => /:.*:/.test(surplus);
 
 const create: ShellCommand = {
   usage: '[-s] [-e] [-c] [-t ttl] path [data] [acl]',
@@ -16,9 +14,12 @@ const create: ShellCommand = {
   options: 's e c t:',
   minArgs: 1,
   maxArgs: 3,
-  isCutShort: isAclEntry,
-  async run({ client, flags, args: [path = '', data = null, acl], printStderr }) {
-    const created = await client.create(path, data && checkedText(data), {
+  async run({ client, flags, args: [path = '', data = null, acl], comment, printStderr }) {
+    // With nothing, an option or an ACL after it, the # would also fit as the data.
+    if (data === null && comment !== undefined && /^\s*($|-\w|\S*:\S*:)/.test(comment))
+      throw new CommandLineError('The # could be data or a comment. Quote it, or give the comment its own line.');
+    if (acl?.includes(':') === false) throw new CommandLineError(`The third argument is not an ACL. ${QUOTING_ADVICE}`);
+    const created = await client.create(path, data, {
       mode: parseCreateMode(flags),
       ...(acl !== undefined && { acl: parseAcl(acl) }),
       ...(flags.has('t') && { ttlMs: parseIntegerFlag(flags, 't') }),
@@ -50,10 +51,8 @@ const set: ShellCommand = {
   options: 's v: b',
   minArgs: 2,
   maxArgs: 2,
-  // ZooKeeper 3.4 took the version after the data.
-  isCutShort: (surplus) => !isInteger(surplus),
-  async run({ client, flags, args: [path = '', text = ''], print, warn }) {
-    const data = flags.has('b') ? decodeBase64(text, warn) : checkedText(text);
+  async run({ client, flags, args: [path = '', text = ''], print }) {
+    const data = flags.has('b') ? decodeBase64(text) : text;
     const stat = await client.setData(path, data, parseVersionFlag(flags));
     if (flags.has('s')) print(formatStat(stat));
     return statToJson(stat);
@@ -88,7 +87,6 @@ const setAcl: ShellCommand = {
   options: 's v: R',
   minArgs: 2,
   maxArgs: 2,
-  isCutShort: isAclEntry,
   async run(context) {
     const { client, flags, args, print, progress } = context;
     const [path = '', text = ''] = args;
@@ -108,8 +106,7 @@ const addauth: ShellCommand = {
   description: 'adds credentials to the session, as in: addauth digest ann:secret',
   minArgs: 1,
   maxArgs: 2,
-  async run({ client, args: [scheme = '', auth = ''], warn }) {
-    if (!isValidText(auth)) warn('replaced invalid UTF-8 in the credentials with U+FFFD.');
+  async run({ client, args: [scheme = '', auth = ''] }) {
     client.addAuthInfo(scheme, auth);
     // Requests are processed in order, so this waits until the server has checked the credentials.
     await client.whoAmI();
@@ -121,7 +118,6 @@ const reconfig: ShellCommand = {
   description: "changes the ensemble's membership, completely (-file, -members) or incrementally (-add, -remove)",
   options: 's v: file: members: add: remove:',
   maxArgs: 0,
-  isCutShort: (surplus) => /^(,|\d|server\.)/.test(surplus),
   async run({ client, flags, print, files, signal }) {
     const splitServers = (text: string | undefined): string[] | undefined => text?.split(/,(?=server\.)/);
     const [file, members, joining, leaving] = ['file', 'members', 'add', 'remove'].map((name) => flags.get(name));
@@ -132,8 +128,7 @@ const reconfig: ShellCommand = {
     ) {
       throw new CommandLineError('Specify either one of -file and -members, or at least one of -add and -remove.');
     }
-    const lines =
-      file === undefined ? splitServers(members) : (await files.read(file)).match(/^\s*server\.\d+\s*=.*$/gm);
+    const lines = file === undefined ? splitServers(members) : parseMembers(await files.read(file), file);
     const version = flags.get('v');
     signal.throwIfAborted();
     const { data, stat } = await client.reconfigure({
@@ -147,6 +142,15 @@ const reconfig: ShellCommand = {
     return formatData(data);
   },
 };
+
+/** Skipping a line that is not understood could remove a server from the ensemble. */
+function parseMembers(text: string, file: string): string[] {
+  const lines = text.split('\n').map((line) => line.trim());
+  const isMember = (line: string): boolean => /^(server|group|weight)\.\d+\s*=/.test(line);
+  const index = lines.findIndex((line) => !isMember(line) && !/^($|[#!]|version\s*=)/.test(line));
+  if (index >= 0) throw new CommandLineError(`${file}, line ${index + 1} must set server.N, group.N or weight.N.`);
+  return lines.filter(isMember);
+}
 
 const parseVersionFlag = (flags: Flags): number => (flags.has('v') ? parseIntegerFlag(flags, 'v') : ANY_VERSION);
 

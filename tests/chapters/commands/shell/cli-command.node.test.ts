@@ -82,14 +82,11 @@ test.runIf(isLinux)('a script whose output is lost to a full disk runs to its en
   expect([errors, exit]).toEqual(['Cannot write the output (ENOSPC).\nCreated /full\n', [1, null]]);
 });
 
-test.runIf(isLinux).each([
-  ['\\351', 'not valid UTF-8', 'old'],
-  ['\\357\\277\\275', 'Warning: an argument contains U+FFFD', '\ufffd'],
-])('the bytes %s in an argument are stored exactly or refused', async (bytes, message, expected) => {
+test.skipIf(isWindows).each(['\\351', '\\357\\277\\275'])('the bytes %s in an argument are refused', async (bytes) => {
   await client.setData('/a', 'old');
   const child = spawnInBash(`exec "$@" set /a $'${bytes}'`);
-  expect(await text(child.stderr)).toContain(message);
-  expect(String((await client.getData('/a')).data)).toBe(expected);
+  expect(await text(child.stderr)).toContain('Use base64 with set -b, or a script');
+  expect(String((await client.getData('/a')).data)).toBe('old');
 });
 
 test('a leading -- is dropped, and -h right after a command asks for help', () => {
@@ -102,6 +99,8 @@ test('a leading -- is dropped, and -h right after a command asks for help', () =
 test.each([
   ['a script with a BOM and CRLF', [], Buffer.from('\ufeffset /a é\u2028\ufffd\r\n'), 'é\u2028\ufffd'],
   ['a script in Latin-1', [], Buffer.from('set /a café\n', 'latin1'), 'old'],
+  ['an argument that looks like a comment', ['set', '/a', '#'], '', '#'],
+  ['arguments that a comment would cut short', ['set', '/a', 'room', '#', '101'], '', 'old'],
   ['an argument that looks like a request for help', ['set', '/a', '--', '-h'], '', '-h'],
 ])('the value in %s is stored exactly or refused', async (_, words, script, expected) => {
   await client.setData('/a', 'old');

@@ -82,7 +82,7 @@ test('tree prints a subtree and marks unreadable nodes', async () => {
     '├─ b',
     '└─ c  (no read permission)',
   ]);
-  expect([stderr.at(-1), shell.exitCode]).toEqual(['Warning: Insufficient permission : /t/c', 0]);
+  expect([stderr.at(-1), shell.exitCode]).toEqual(['Skipped 1 node.', 1]);
   await execute(shell, 'tree /nothing');
   expect(stderr.at(-1)).toBe('Node does not exist: /nothing');
   expect(shell.exitCode).toBe(1);
@@ -258,26 +258,59 @@ test("a copy between chroots includes the root's data and a node named zookeeper
   for (const line of ['listquota /zookeeper', 'delquota /zookeeper']) {
     stderr.length = 0;
     await execute(shell, line);
-    expect([stderr[0], shell.exitCode]).toEqual([expect.stringMatching(/^Warning: .* outside the chroot/), 0]);
+    expect([stderr, shell.exitCode]).toEqual([[expect.stringContaining('outside the chroot')], 1]);
   }
   for (const [chroot, expected] of [
     ['/empty', ['top', 'z']],
     ['/missing/too', ['top', 'z']],
-    ['/used', ['mine', 'z']],
+    ['/used', ['mine']],
   ] as const) {
     await execute(shell, `connect ${server.connectString}${chroot}`, `import ${file}`);
     expect(await execute(shell, 'get /', 'get /zookeeper')).toEqual(expected);
   }
-  expect(stderr.at(-2)).toBe('Warning: / keeps its data. Use -f to overwrite it.');
+  expect(stderr.at(-2)).toBe('/ has other data. Use -f to overwrite it.');
 });
 
 test.each([
   ['set /v two words', 'Too many arguments'],
   ['set /v room 101 east', 'Too many arguments'],
-  ['set /v "two words', 'Too many arguments'],
-  ["set /v 'it''s'", 'Too many arguments'],
-  ['set /v "{"a":1}"', 'Too many arguments'],
-  ['set /v\u00a0two\u00a0words', 'path data'],
+  ['set /v room 101', 'in "quotes", and join a list with commas. Pass a version with -v.'],
+  ['set /v room #101', 'Too many arguments'],
+  ['set /v new "# x"', 'Too many arguments'],
+  ['set /v new "#" x', 'Too many arguments'],
+  ['set /v new ""', 'Too many arguments'],
+  ['set /v new 7 # a stale version', 'Too many arguments'],
+  ['set /v # comment', 'path data'],
+  ['delete /v 7', 'Pass a version with -v.'],
+  ['deleteall /v old', 'with commas. Usage: deleteall'],
+  ['setAcl /v world:anyone:a 7', 'Too many arguments'],
+  ['setquota -n 5 /v x', 'Too many arguments'],
+  ['delquota /v x', 'Too many arguments'],
+  ['export /v my file', 'Too many arguments'],
+  ['import -f value.jsonl /v x', 'Too many arguments'],
+  ['import -f value.jsonl ""', 'not a valid znode path'],
+  ['create /v/a two words', 'not an ACL. Put a value or path with spaces in "quotes"'],
+  ['create /v/a #', 'could be data or a comment'],
+  ['create /v/a # -e', 'could be data or a comment'],
+  ['create /v/a # ip:10.0.0.1:r', 'could be data or a comment'],
+  ['create /v/a "-e"', 'Put -- before a value'],
+  ['set -v 7 /v new -v -1', 'Option -v has two values'],
+  ['reconfig -remove 3 -remove 4', 'Option -remove has two values'],
+  ['reconfig -file value.jsonl', 'value.jsonl, line 1 must set server.N'],
+  ['removewatches -c -d /v', 'only one of'],
+  ['printwatches typo', 'printwatches on|off'],
+  ['redo 0 1', 'redo cmdno'],
+  ['set /v "new', 'Unmatched quote'],
+  ['set /v "x"y', 'Unmatched quote'],
+  ["set /v 'it''s'", 'Unmatched quote'],
+  ['set /v "{"a":1}"', 'Unmatched quote'],
+  ['set /v {"a":"x # y"}', 'Unmatched quote'],
+  ['set /v\u3000new', 'non-ASCII space'],
+  ['set \u00a0/v new', 'non-ASCII space'],
+  ['set /v "new"\u00a0', 'non-ASCII space'],
+  ['set -b /v bmV3%', 'not valid base64'],
+  ['set -b /v aGl=', 'not valid base64'],
+  ['export /v caf\udcff', 'not valid UTF-8'],
   ['setAcl /v world:anyone:a ip:::1:r', 'Too many arguments'],
   ['create /v/a x world:anyone:a ip:::1:r', 'Too many arguments'],
   ['reconfig -remove 3 4', 'Too many arguments'],
@@ -285,7 +318,7 @@ test.each([
   ['set /v x -s=false', 'Unknown option'],
   ['set /v \ud800', 'not valid UTF-8'],
   ['create /v/a \ud800', 'not valid UTF-8'],
-  ['create /v/\ud800', 'not a valid znode path'],
+  ['create /v/\ud800', 'not valid UTF-8'],
   ['setAcl /v digest:\ud800:h:r', 'not valid UTF-8'],
   ['set -b /v "hello world"', 'not valid base64'],
   ['set -b /v !!!', 'not valid base64'],
@@ -300,65 +333,85 @@ test.each([
   writeFileSync(file, `{"path":"/v","data":"new"}\n{"path":"/v/a","data":${input}}\n`);
   await execute(shell, 'create /v old', /^\w/.test(input) ? input : `import -f ${file}`);
   expect([stderr.at(-1), shell.exitCode]).toEqual([expect.stringContaining(error), 1]);
-  expect(await execute(shell, 'get /v')).toEqual(['old']);
+  expect(await execute(shell, 'get /v', 'ls /v')).toEqual(['old', '[]']);
 });
 
-const VERSION_WARNING = 'Use -v to check a version';
-const SURPLUS_WARNING = 'ignored the surplus words';
+test.each(['ann:two words', 'ann:two -words', '"ann:two words', 'ann:words\udcff'])(
+  'addauth digest %s is refused without repeating the password',
+  async (auth) => {
+    const shell = await open();
+    await execute(shell, `addauth digest ${auth}`);
+    expect([stderr, shell.exitCode]).toEqual([[expect.not.stringMatching(/ann:|words/)], 1]);
+    expect((await execute(shell, 'whoami')).join()).not.toContain('digest');
+  },
+);
+
+test('after connect with a surplus word, no command runs on the previous server', async () => {
+  const shell = await open();
+  await execute(shell, `connect ${server.connectString} /chroot`, 'create /misplaced');
+  expect(stderr).toEqual([expect.stringContaining('Too many arguments'), 'Not connected']);
+});
+
 let nodeCount = 0;
 
-/** Runs a line on a new node `@`, and expects success with the given warning, or with none. */
-async function expectSuccess(shell: Shell, line: string, warning: string | null): Promise<string> {
-  const path = `/node${nodeCount++}`;
-  await execute(shell, `create ${path} old`);
-  stderr.length = 0;
-  await execute(shell, line.replace('@', path).replace('FILE', 'surplus.jsonl'));
-  const warnings = stderr.filter((each) => each.startsWith('Warning: '));
-  expect([warnings, shell.exitCode]).toEqual([warning === null ? [] : [expect.stringContaining(warning)], 0]);
-  return path;
-}
-
 test.each([
-  ['set @ new 0', VERSION_WARNING],
-  ['set @ new 7 # a stale version', VERSION_WARNING],
-  ['set @ "new" -1', VERSION_WARNING],
-  ['set @ new ""', null],
-  ['set @ new # caf\udcff', null],
-  ['set @ new -s=true', null],
-  ['set @ "new', 'ignored a quote'],
-  ['set "@"new', 'ignored a quote'],
-  ['\u3000set @ "new"\u00a0', null],
-  ['set\u00a0@\u00a0new', 'not ASCII'],
-  ['set @\u3000new', 'not ASCII'],
-  ['set \u00a0@ new', 'not ASCII'],
-  ['set -b @ bmV3==', null],
-  ['set -b @ bmV3%', 'base64'],
-])('%j stores its value', async (line, warning) => {
+  ['set @ new # comment', 'get @', 'new'],
+  ['set @ new #', 'get @', 'new'],
+  ["set @ new # it's 'not \"closed", 'get @', 'new'],
+  ['set @ new # not -v 3', 'get @', 'new'],
+  ['set @ new # caf\udcff', 'get @', 'new'],
+  ['set -v 0 @ new -v 0', 'get @', 'new'],
+  ['\u3000set @ "new"', 'get @', 'new'],
+  ['set @ #1', 'get @', '#1'],
+  ['set @ "#"', 'get @', '#'],
+  ['set @ "a # b" # comment', 'get @', 'a # b'],
+  ['set @ -- "-s"', 'get @', '-s'],
+  ["set @ it's # comment", 'get @', "it's"],
+  ['set @ \u3000a\u00a00', 'get @', '\u3000a\u00a00'],
+  ['set -b @ bmV3==', 'get @', 'new'],
+  ['set -b @ Pz8_Pj4-', 'get @', '???>>>'],
+  ['create @/a # comment', 'get @/a', 'null'],
+  ['create @/a x # ip:10.0.0.1:r', 'get @/a', 'x'],
+  ['delete @ # not -v 3', 'stat @', undefined],
+  ['setquota -b 10000000000000000 @', 'listquota @', expect.stringContaining('bytes=10000000000000000=')],
+  ['get @ true caf\udcff', 'get @', 'old'],
+  ['\u00a0', 'get @', 'old'],
+  [' #delete @', 'get @', 'old'],
+])('%j does what it says', async (line, check, expected) => {
   const shell = await open();
-  expect(await execute(shell, `get ${await expectSuccess(shell, line, warning)}`)).toEqual(['new']);
+  const path = `/node${nodeCount++}`;
+  await execute(shell, `create ${path} old`, line.replace('@', path));
+  expect(shell.exitCode).toBe(0);
+  const [output] = await execute(shell, check.replace('@', path), `delquota -- ${path}`);
+  expect(output).toEqual(expected ?? `Quota does not exist for ${path}`);
 });
 
-test.each([
-  ['delete @ 7', VERSION_WARNING, 'stat', 'Node does not exist'],
-  ['deleteall @ 0', SURPLUS_WARNING, 'stat', 'Node does not exist'],
-  ['setAcl @ world:anyone:ra 7', VERSION_WARNING, 'getAcl', ': ra'],
-  ['create @/a x world:anyone:r 0', SURPLUS_WARNING, 'ls', '[a]'],
-  ['setquota -n 5 @ x', SURPLUS_WARNING, 'listquota', 'count=5'],
-  ['setquota -b 10000000000000000 @', null, 'listquota', 'bytes=10000000000000000='],
-  ['addauth digest ann:two words', SURPLUS_WARNING, 'whoami', 'digest: ann'],
-  ['addauth digest bob:caf\udcff', 'invalid UTF-8', 'whoami', 'digest: bob'],
-  ['export @ FILE x', SURPLUS_WARNING, 'get', 'Exported 1 nodes'],
-  ['set -b @ Pz8_Pj4-', null, 'get', '???>>>'],
-  ['set -b @ aGl=', 'base64', 'get -b', 'aGk='],
-  ["set @ it's", null, 'get', "it's"],
-  ['set @ \u3000a\u00a00', null, 'get', '\u3000a\u00a00'],
-  ['get @ true caf\udcff', null, 'get', 'old'],
-  ['\u00a0', null, 'get', 'old'],
-])('%j takes effect', async (line, warning, check, expected) => {
+test('a command that is not found because of a no-break space names the cause', async () => {
   const shell = await open();
-  const path = await expectSuccess(shell, line, warning);
-  await execute(shell, `${check} ${path}`, `delquota ${path}`);
-  expect([...stdout, ...stderr].join('\n')).toContain(expected);
+  await execute(shell, 'ls\u00a0/');
+  expect([stderr.at(-1), shell.exitCode]).toEqual([expect.stringContaining('non-ASCII space'), 127]);
+});
+
+test('a line with only a comment keeps the exit code of the last command', async () => {
+  const shell = await open();
+  await execute(shell, 'get /nothing', '# the end');
+  expect([stderr, shell.exitCode]).toEqual([['Node does not exist: /nothing'], 1]);
+});
+
+test('get prints binary data only in a form that preserves it', async () => {
+  const shell = await open();
+  expect(await execute(shell, 'create /binary', 'set -b /binary /w==', 'get /binary')).toEqual([]);
+  expect([stderr.at(-1), shell.exitCode]).toEqual([expect.stringContaining('Use -b for base64'), 1]);
+  expect((await execute(await open({ json: true }), 'get /binary')).join()).toContain('{"base64":"/w=="}');
+});
+
+test('reconfig -file sends the groups and weights too', async () => {
+  const shell = await open();
+  writeFileSync('members.cfg', '# Two sites\r\nserver.1=a:1:2\r\n\r\ngroup.1=1\r\nweight.1=2\r\nversion=100\r\n');
+  const onRequest = vi.fn();
+  await beforeRequest(shell, 'server.1=a:1:2,group.1=1,weight.1=2', onRequest);
+  await execute(shell, 'reconfig -file members.cfg');
+  expect(onRequest).toHaveBeenCalled();
 });
 
 test('ls -R -w watches every node that it lists', async () => {
@@ -420,8 +473,7 @@ test('--json prints results and errors as JSON', async () => {
   expect(await values('ls /json')).toEqual([[]]);
   expect(await values('get /nothing')).toEqual([]);
   expect(JSON.parse(stderr.at(-1) ?? '')).toEqual({ error: 'Node does not exist: /nothing', code: 'NoNode' });
-  expect(await values('delete /json 0')).toEqual([null]);
-  expect(JSON.parse(stderr.at(-1) ?? '')).toEqual({ warning: expect.stringContaining('-v') });
+  expect(await values('delete /json')).toEqual([null]);
   expect(await values('version')).toEqual([['ZooKeeper CLI version: of the test']]);
   expect(await values('nonsense')).toEqual([]);
   expect(JSON.parse(stderr.at(-1) ?? '')).toEqual({ error: expect.stringContaining('Command not found') });
