@@ -1,11 +1,9 @@
 /**
  * The `zoowalk cli` command: runs the shell interactively, on a script from standard input, or for a single command.
  */
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { constants } from 'node:os';
-import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { pipeline } from 'node:stream/promises';
 import { Command, type ParseOptionsResult } from 'commander';
 import { isPropertyOption, parsePropertyOptions } from '#07-standalone-startup/config/jvm-flags.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
@@ -16,6 +14,7 @@ import { formatShellError } from '#commands/shell/error-format.js';
 import { INTERRUPT_GRACE_MS } from '#commands/shell/interruption.js';
 import { createPrinter, runRepl } from '#commands/shell/repl.node.js';
 import { Shell, ShellExitCode } from '#commands/shell/shell.js';
+import { writeFile } from '#commands/shell/write-file.node.js';
 
 const DEFAULT_SERVER = 'localhost:2181';
 const DEFAULT_TIMEOUT_MS = '30000';
@@ -89,10 +88,7 @@ async function runCli(args: readonly string[], version: string): Promise<number>
     printStderr: createPrinter(process.stderr, 'yellow'),
     connect: (host, watcher, signal) =>
       connect(host, { sessionTimeoutMs: timeoutMs, canBeReadOnly: isReadOnly, watcher, signal, ...connection }),
-    files: {
-      read: async (path) => decodeText(await buffer(createReadStream(path))),
-      write: (path, lines) => pipeline(Readable.from(lines), createWriteStream(path, { mode: 0o600 })),
-    },
+    files: { read: async (path) => decodeText(await buffer(createReadStream(path))), write: writeFile },
   });
   const stopped = stopOnSignal(shell);
   let hasLostOutput = false;

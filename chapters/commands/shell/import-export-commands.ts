@@ -41,28 +41,33 @@ const exportNodes: ShellCommand = {
   minArgs: 2,
   maxArgs: 2,
   async run({ client, chroot, args: [path = '', file = ''], printStderr, files, signal, progress }) {
-    const lines: string[] = [];
+    const lines = new Map<string, string>();
     for await (const { path: nodePath, readError } of walkSubtree(client, path, { signal })) {
       if (path === '/' && chroot === '' && `${nodePath}/`.startsWith(SYSTEM_PATH_PREFIX)) continue;
       const read = () => Promise.all([client.getData(nodePath), client.getACL(nodePath)]);
       const results = readError ? progress.skip(readError) : await read().catch(ignoreNoNode).catch(progress.skip);
       if (results === null) continue;
-      const [node, { acl: entries }] = results;
+      const [node, { acl: entries, stat }] = results;
       if (node.stat.ephemeralOwner !== 0n) continue;
-      if (entries.some(hasMaskedDigest)) printStderr(`${nodePath}: ${MASKED_DIGEST_MESSAGE}`);
+      if (entries.some(hasMaskedDigest)) progress.skipPath(nodePath, `${nodePath}: ${MASKED_DIGEST_MESSAGE}`);
+      const lacksParent = nodePath !== path && !lines.has(parentOf(nodePath)) && !progress.hasSkipped;
+      // The data and the ACL come from two reads, and must belong together.
+      if (lacksParent || stat.czxid !== node.stat.czxid || stat.aversion !== node.stat.aversion)
+        progress.skipPath(nodePath, `${nodePath} changed during the export. Try again.`);
       const acl = entries.map(formatAclEntry);
       const exported: ExportedNode = {
         path: nodePath,
         data: dataToJson(node.data),
         ...(acl.join() !== OPEN_ACL && { acl }),
       };
-      lines.push(`${JSON.stringify(exported)}\n`);
+      lines.set(nodePath, `${JSON.stringify(exported)}\n`);
     }
     // The file may hold the last good export, so it is written only after every read has succeeded.
     if (progress.hasSkipped) throw new CommandLineError(`${file} was not written.`);
-    await files.write(file, lines);
-    printStderr(`Exported ${lines.length} nodes to ${file}`);
-    return lines.length;
+    if (lines.size === 0) throw new CommandLineError(`${path} is ephemeral or gone, so ${file} was not written.`);
+    await files.write(file, Buffer.from([...lines.values()].join('')));
+    printStderr(`Exported ${lines.size} nodes to ${file}`);
+    return lines.size;
   },
 };
 

@@ -72,10 +72,14 @@ export class Progress {
    */
   readonly skip = (error: unknown): null => {
     if (!(error instanceof KeeperException && NODE_ERRORS.has(error.code))) throw error;
-    this.skippedPaths.add(error.path);
-    this.printError(error);
-    return null;
+    return this.skipPath(error.path, error);
   };
+
+  skipPath(path: string | undefined, reason: unknown): null {
+    this.skippedPaths.add(path);
+    this.printError(reason);
+    return null;
+  }
 }
 
 const countNodes = (count: number): string => `${count} ${count === 1 ? 'node' : 'nodes'}`;

@@ -54,7 +54,7 @@ export interface ShellFiles {
   /** @throws {Error} (as a rejection) if the file cannot be read */
   read(path: string): Promise<string>;
   /** @throws {Error} (as a rejection) if the file cannot be written */
-  write(path: string, lines: readonly string[]): Promise<void>;
+  write(path: string, bytes: Uint8Array): Promise<void>;
 }
 
 /** @throws {CommandLineError} if the words do not fit the command */

@@ -53,7 +53,7 @@ test('electing a leader from two shells', async () => {
       connect: (host, watcher) => connectTo(host, { watcher }),
       print,
       printStderr: print,
-      files: { read: (path) => readFile(path, 'utf8'), write: (path, lines) => writeFile(path, lines) },
+      files: { read: (path) => readFile(path, 'utf8'), write: writeFile },
     });
     await shell.connect(`${server.host}:${server.port}`);
     onTestFinished(() => shell.close());

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { statSync } from 'node:fs';
+import { lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
@@ -52,10 +52,42 @@ test.skipIf(isWindows).each([
   expect([await client.exists('/mine'), await client.exists('/later')]).toEqual([null, null]);
 });
 
-test.skipIf(isWindows)('an export is closed to other users', async () => {
-  const file = `${testDirectory()}/a.json`;
-  await once(spawnInBash(`umask 0; "$@" export /a "${file}"`), 'exit');
-  expect(statSync(file).mode & 0o777).toBe(0o600);
+const EXPORT = '{"path":"/exported","data":""}\n';
+
+/** Runs a script in an empty directory, in which `old` is a file that all users can read. */
+async function exportInBash(script: string): Promise<{ directory: string; exitCode: number }> {
+  const directory = testDirectory();
+  await client.ensurePath('/exported');
+  const [exitCode] = await once(spawnInBash(`cd "${directory}"; umask 0; echo old > old; ${script}`), 'exit');
+  return { directory, exitCode };
+}
+
+test.skipIf(isWindows).each([
+  ['a new file', '"$@" export /exported new', 'new', ['new', 'old']],
+  ['an existing file', '"$@" export /exported old', 'old', ['old']],
+  ['a link', 'ln -s old link; "$@" export /exported link', 'old', ['link', 'old']],
+  ['a link without a target', 'ln -s new link; "$@" export /exported link', 'new', ['link', 'new', 'old']],
+])('an export to %s is closed to other users', async (_, script, name, names) => {
+  const { directory, exitCode } = await exportInBash(script);
+  const file = `${directory}/${name}`;
+  expect([exitCode, readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([0, EXPORT, 0o600]);
+  expect(readdirSync(directory).sort()).toEqual(names);
+  if (names.includes('link')) expect(lstatSync(`${directory}/link`).isSymbolicLink()).toBe(true);
+});
+
+test.skipIf(isWindows).each([
+  ['a pipe', '"$@" export /exported /dev/stdout | cat >> old'],
+  ['a redirected output', '"$@" export /exported /dev/stdout >> old'],
+  ['a FIFO', 'mkfifo fifo; cat fifo >> old & "$@" export /exported fifo; wait'],
+])('an export is written through %s', async (_, script) => {
+  const { directory, exitCode } = await exportInBash(script);
+  expect([exitCode, readFileSync(`${directory}/old`, 'utf8')]).toEqual([0, `old\n${EXPORT}`]);
+});
+
+test.skipIf(isWindows)('an export that cannot be written whole leaves only the old file', async () => {
+  await client.create('/large', 'x'.repeat(20_000));
+  const { directory, exitCode } = await exportInBash('ulimit -f 4; "$@" export /large old');
+  expect([exitCode, readdirSync(directory), readFileSync(`${directory}/old`, 'utf8')]).toEqual([1, ['old'], 'old\n']);
 });
 
 test('a single watch ends when its output has no reader', async () => {

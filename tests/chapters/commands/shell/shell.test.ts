@@ -5,6 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
+import { formatAclEntry, parseAclEntry } from '#commands/shell/acl-parser.js';
 import { Shell } from '#commands/shell/shell.js';
 import { proves } from '#tests/harness/proves.js';
 import { enterDirectory } from '#tests/harness/temp-directories.node.js';
@@ -33,7 +34,7 @@ async function open({ json = false, printWatches = false } = {}): Promise<Shell>
     printStderr: (line) => stderr.push(line),
     files: {
       read: (path) => readFile(path, 'utf8'),
-      write: (path, lines) => writeFile(path, lines),
+      write: writeFile,
     },
   });
   await shell.connect(`${server.host}:${server.port}`);
@@ -143,12 +144,52 @@ test.each([
   expect(readFileSync(reexportFile, 'utf8')).toBe(text);
 });
 
-test('export and import warn about masked password hashes and lost sequence counters', async () => {
+test.each([
+  ['/hidden x world:anyone:r,digest:ann:hash=:cdrwa', '/hidden: the password hash is masked'],
+  ['/fleeting -e', '/fleeting is ephemeral'],
+])('export keeps the old file rather than write one that import rejects, after create %s', async (node, error) => {
+  const shell = await open();
+  writeFileSync('good.jsonl', 'good');
+  await execute(shell, `create ${node}`, `export ${node.split(' ')[0]} good.jsonl`);
+  expect([stderr[1], shell.exitCode]).toEqual([expect.stringContaining(error), 1]);
+  expect(readFileSync('good.jsonl', 'utf8')).toBe('good');
+});
+
+test.each([
+  ['its parent is missing for a moment', 'getData', ['deleteall /moving'], ['create /moving', 'create /moving/a']],
+  ['its ACL changes after its data was read', 'getACL', ['setAcl /moving world:anyone:cdrw'], []],
+  ['it is replaced after its data was read', 'getACL', ['deleteall /moving', 'create /moving'], []],
+] as const)('export fails for a node if %s', async (_, method, before, after) => {
+  const [shell, other] = [await open(), await open()];
+  await shell.close();
+  await using client = await connect(server.connectString);
+  shell.attach(server.connectString, client);
+  await execute(other, 'deleteall /moving', 'create /moving', 'create /moving/a');
+  const read = client[method].bind(client);
+  vi.spyOn(client, method).mockImplementationOnce(async (path: string): Promise<never> => {
+    await client.sync('/');
+    await execute(other, ...before);
+    return (await read(path).finally(() => execute(other, ...after))) as never;
+  });
+  // Hold back the rest of the export until the other client has finished.
+  if (method === 'getData') vi.spyOn(client, 'getACL').mockImplementationOnce(() => new Promise(() => {}));
+  await execute(shell, 'export /moving moving.jsonl');
+  expect(stderr.slice(-2)).toEqual([expect.stringContaining('changed during'), 'moving.jsonl was not written.']);
+});
+
+test('an ACL with commas, colons or no permissions survives an export', () => {
+  for (const entry of [
+    { perms: 1, id: { scheme: 'x509', id: 'CN=a:b,O=c:r' } },
+    { perms: 0, id: { scheme: 'ip', id: '::1' } },
+  ])
+    expect(parseAclEntry(formatAclEntry(entry))).toEqual(entry);
+});
+
+test('import refuses masked password hashes, and warns about lost sequence counters', async () => {
   const shell = await open();
   const file = 'lacking.jsonl';
-  await execute(shell, 'create /hidden x world:anyone:r,digest:ann:hash=:cdrwa', `export /hidden ${file}`);
-  expect(stderr.at(-2)).toContain('/hidden: the password hash is masked');
-  await execute(shell, `import ${file} /locked`);
+  writeFileSync(file, '{"path":"/locked","data":"","acl":["digest:ann:x:cdrwa"]}');
+  await execute(shell, `import ${file}`);
   expect(stderr.at(-1)).toContain('line 1: the password hash is masked');
   await execute(shell, 'create /jobs', 'create -s /jobs/j-', 'create -s /jobs/j-', 'delete /jobs/j-0000000000');
   await execute(shell, `export /jobs ${file}`, `import ${file} /jobs2`);
