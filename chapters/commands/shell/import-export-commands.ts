@@ -1,10 +1,14 @@
-/** The `export` and `import` commands, which save a subtree to a file and restore it. */
+/**
+ * The `export` and `import` commands, which save a subtree to a file and restore it.
+ *
+ * Invariant: an import gives no client but the importer a permission on the file's data that the file does not grant.
+ */
 import { Buffer } from 'node:buffer';
-import type { ACL } from '#05-jute/records/data.js';
-import { Perms } from '#06-network-protocol/znode/acls.js';
+import type { ACL, Id } from '#05-jute/records/data.js';
+import { ANYONE_ID_UNSAFE, AUTH_IDS, Perms } from '#06-network-protocol/znode/acls.js';
 import { childPath, parentOf } from '#06-network-protocol/znode/paths.js';
 import { checkedPath } from '#10-client-cnxn/requests/request-arguments.js';
-import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
+import { randomUuid } from '#13-curator/protected-create.js';
 import { ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 import { formatAclEntry, parseAclEntry } from '#commands/shell/acl-parser.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
@@ -18,6 +22,8 @@ const SYSTEM_PATH_PREFIX = '/zookeeper/';
 const OPEN_ACL = 'world:anyone:cdrwa';
 const MASKED_DIGEST_MESSAGE =
   'the password hash is masked, so an import would lock out its user. Export as a user with the admin (a) permission.';
+/** Lets the importer create a node's children, and then remove this entry. */
+const TEMPORARY_ENTRY: ACL = { perms: Perms.create | Perms.admin, id: AUTH_IDS };
 
 /** One line of an export file. */
 interface ExportedNode {
@@ -95,8 +101,11 @@ const importNodes: ShellCommand = {
         `${path} already exists. Use -f to overwrite existing nodes with the data in the file.`,
       );
     }
-    if (existingRoot) await importIntoRoot(context, root, existingRoot.data, overwrites);
-    else await importSubtree(context, root, { mayExist: overwrites, createParents: true });
+    await withIdentity(context, nodes, (importer) =>
+      existingRoot
+        ? importIntoRoot(importer, root, existingRoot.data, overwrites)
+        : importSubtree(importer, root, { mayExist: overwrites, createParents: true }),
+    );
     if (progress.hasSkipped) return undefined;
     for (const { path } of nodes.filter(mayReuseSequenceNumbers)) {
       printStderr(
@@ -157,47 +166,95 @@ async function importIntoRoot(
   oldData: Buffer | null,
   overwrites: boolean,
 ): Promise<void> {
-  const { client, progress, printStderr } = context;
+  const { client, progress } = context;
+  if ((await checkExistingAcl(context, root)) === null) return;
   const data = Buffer.from(root.data ?? '');
   if (!data.equals(Buffer.from(oldData ?? '')) && (overwrites || data.length > 0)) {
     if (oldData?.length && !overwrites) throw new CommandLineError('/ has other data. Use -f to overwrite it.');
     await progress.change(() => client.setData('/', root.data)).catch(progress.skip);
   }
-  if (root.acl) printStderr('/ already exists, so it keeps its ACL.');
   for (const child of root.children) await importSubtree(context, child, { mayExist: overwrites });
 }
 
 /** Creates a subtree. With `mayExist`, an existing node gets the imported data but keeps its ACL. */
 async function importSubtree(
   context: CommandContext,
-  { path, data, acl, children }: ImportNode,
+  node: ImportNode,
   { mayExist, createParents = false }: { readonly mayExist: boolean; readonly createParents?: boolean },
 ): Promise<void> {
   const { client, progress } = context;
-  // The node's ACL may not allow the importing client to create its children.
-  const temporaryAcl = acl && children.length > 0 ? [await importerAclEntry(client)] : [];
+  const { path, data, acl, children } = node;
+  const status = mayExist ? await checkExistingAcl(context, node).catch(progress.skip) : 'missing';
+  if (status === null) return;
+  const temporaryAcl = needsTemporaryEntry(node) ? [TEMPORARY_ENTRY] : [];
   const write = async (): Promise<boolean> => {
-    if (mayExist && (await client.setData(path, data).catch(ignoreNoNode))) return false;
+    if (status === 'safe' && (await client.setData(path, data).catch(ignoreNoNode))) return false;
     await client.create(path, data, { createParents, ...(acl && { acl: [...acl, ...temporaryAcl] }) });
     return true;
   };
   const isCreated = await progress.change(write).catch(progress.skip);
+  // Another client may have created the node, with any ACL.
+  if (isCreated === null && status === 'missing') return;
   try {
     for (const child of children) await importSubtree(context, child, { mayExist: mayExist && !isCreated });
   } finally {
-    if (isCreated && acl && temporaryAcl.length > 0) await client.setACL(path, acl).catch(progress.skip);
+    const onError = (error: unknown): null =>
+      progress.skipPath(path, `${path} may keep the importer's ACL entry; use setAcl. ${formatShellError(error)}`);
+    if (isCreated && acl && temporaryAcl.length > 0) await client.setACL(path, acl).catch(onError);
   }
 }
 
-/**
- * A temporary ACL entry that lets this client create children and then remove the entry. It uses the client's
- * credentials, or its IP address if it has none.
- */
-async function importerAclEntry(client: ZooKeeper): Promise<ACL> {
-  const identities = await client.whoAmI();
-  const address = identities.every(({ authScheme }) => authScheme === 'ip') ? identities[0]?.user : null;
-  return { perms: Perms.create | Perms.admin, id: { scheme: address ? 'ip' : 'auth', id: address ?? '' } };
+/** @returns null, and reports the node as skipped, if it exists with an ACL that may grant more than the file's */
+async function checkExistingAcl(
+  { client, progress }: CommandContext,
+  { path, acl }: ImportNode,
+): Promise<'safe' | 'missing' | null> {
+  if (acl === undefined) return 'safe';
+  const existing = await client.getACL(path).catch(ignoreNoNode);
+  if (existing === null) return 'missing';
+  if (existing.acl.every((entry) => grants(acl, entry))) return 'safe';
+  const advice = existing.acl.some(hasMaskedDigest)
+    ? 'has masked password hashes. Import as a user with the admin (a) permission'
+    : "grants more than the file's. Restrict it with setAcl, or remove the node with deleteall";
+  return progress.skipPath(path, `${path} and its descendants were not imported, because its ACL ${advice}.`);
 }
+
+/**
+ * The temporary entry needs an identity, and other processes share an IP address. An anonymous shell therefore imports
+ * in a second session with a random password, which no client knows afterward.
+ */
+async function withIdentity(
+  context: CommandContext,
+  nodes: readonly ImportNode[],
+  run: (importer: CommandContext) => Promise<void>,
+): Promise<void> {
+  // The file's own `auth` entries must not come to mean that password.
+  const isNeeded =
+    nodes.some(needsTemporaryEntry) && !nodes.some(({ acl }) => acl?.some(({ id }) => id.scheme === 'auth'));
+  if (!isNeeded || (await context.client.whoAmI()).some(({ authScheme }) => authScheme !== 'ip')) return run(context);
+  const client = await context.openSession();
+  try {
+    client.addAuthInfo('digest', `import:${randomUuid(client.world.random)}`);
+    // The two sessions may be on different servers, and each must see the other's writes.
+    await client.sync('/');
+    await run({ ...context, client });
+  } finally {
+    await client.close();
+  }
+  await context.client.sync('/');
+}
+
+/** Whether the node's ACL may not allow the importer to create its children. */
+const needsTemporaryEntry = ({ acl, children }: ImportNode): boolean =>
+  acl !== undefined && children.length > 0 && !grants(acl, { perms: Perms.create, id: ANYONE_ID_UNSAFE });
+
+/** Whether an ACL gives an entry's permissions to its identity, or to every client. */
+function grants(acl: readonly ACL[], { perms, id }: ACL): boolean {
+  const matching = acl.filter((entry) => isSameId(entry.id, id) || isSameId(entry.id, ANYONE_ID_UNSAFE));
+  return (perms & ~matching.reduce((all, entry) => all | entry.perms, 0)) === 0;
+}
+
+const isSameId = (a: Id, b: Id): boolean => a.scheme === b.scheme && a.id === b.id;
 
 /** A server replaces the password hash with `x` for clients without the admin permission. */
 const hasMaskedDigest = ({ id }: ACL): boolean => id.scheme === 'digest' && id.id?.endsWith(':x') === true;

@@ -28,6 +28,8 @@ export interface ShellCommand {
 /** The arguments and services that a command receives. */
 export interface CommandContext {
   readonly client: ZooKeeper;
+  /** Opens a further session with the same servers. The command must close it. */
+  readonly openSession: () => Promise<ZooKeeper>;
   /** The client's chroot, or '' for none. */
   readonly chroot: string;
   readonly flags: Flags;

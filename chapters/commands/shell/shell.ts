@@ -206,6 +206,7 @@ export class Shell {
     const printJson = (value: unknown): void => print(JSON.stringify(value));
     const result = await command.run({
       client: this.client,
+      openSession: () => this.options.connect(this.host, () => {}, signal),
       chroot: parseConnectString(this.host).chroot,
       flags,
       args,

@@ -3,6 +3,7 @@ import type { Buffer } from 'node:buffer';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { childPath } from '#06-network-protocol/znode/paths.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { type RunningServer, startServer } from '#commands/server/start-server.node.js';
 import { formatAclEntry, parseAclEntry } from '#commands/shell/acl-parser.js';
@@ -13,6 +14,7 @@ import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 
 let server: RunningServer;
+let nodeCount = 0;
 const [stdout, stderr]: [string[], string[]] = [[], []];
 
 beforeAll(async () => {
@@ -183,6 +185,57 @@ test('an ACL with commas, colons or no permissions survives an export', () => {
     { perms: 0, id: { scheme: 'ip', id: '::1' } },
   ])
     expect(parseAclEntry(formatAclEntry(entry))).toEqual(entry);
+});
+
+const secretFile = (path: string, acl: string): string =>
+  `{"path":"${path}","data":"secret","acl":["${acl}"]}\n{"path":"${childPath(path, 'a')}","data":""}\n`;
+
+test.each([
+  ['world:anyone:cdrwa', 'ip:127.0.0.1:cdrwa', 'Restrict it with setAcl'],
+  ['ip:127.0.0.1:cdrwa', 'ip:127.0.0.1:crw', 'Restrict it with setAcl'],
+  ['ip:127.0.0.1:crw,ip:10.0.0.1:r', 'ip:127.0.0.1:cdrwa', 'Restrict it with setAcl'],
+  ['world:anyone:crw,digest:eve:hash=:d', 'world:anyone:crw', 'masked password hashes'],
+  ['ip:127.0.0.1:crw', 'ip:127.0.0.1:crw', null],
+  ['ip:127.0.0.1:crw', 'ip:127.0.0.1:cdrwa', null],
+  ['ip:127.0.0.1:crw', 'world:anyone:crwa', null],
+])('import -f into a node with %s from a file with %s reports %s', async (existing, acl, error) => {
+  const shell = await open();
+  const path = `/guarded${nodeCount++}`;
+  await shell.connect(`127.0.0.1:${server.port}`);
+  writeFileSync('secret.jsonl', secretFile(path, acl));
+  const oldAcl = await execute(shell, `create ${path} old ${existing}`, `getAcl ${path}`);
+  await execute(shell, 'import -f secret.jsonl');
+  expect([stderr[1], shell.exitCode]).toEqual([expect.stringContaining(error ?? 'Imported 2 nodes'), error ? 1 : 0]);
+  expect(await execute(shell, `get ${path}`, `ls ${path}`)).toEqual(error ? ['old', '[]'] : ['secret', '[a]']);
+  expect(await execute(shell, `getAcl ${path}`)).toEqual(oldAcl);
+});
+
+test.each(['import', 'import -f'])('%s writes no protected data to an open root', async (command) => {
+  const shell = await open();
+  const root = `/open${nodeCount++}`;
+  writeFileSync('secret.jsonl', secretFile('/', 'ip:10.0.0.1:r'));
+  await execute(shell, `create ${root}`, `connect ${server.connectString}${root}`, `${command} secret.jsonl`);
+  expect([stderr[1], shell.exitCode]).toEqual([expect.stringContaining('/ and its descendants were not imported'), 1]);
+  expect(await execute(shell, 'get /', 'ls /')).toEqual(['null', '[]']);
+});
+
+test('an import that loses its connection names the temporary ACL entry, which no other client can use', async () => {
+  const [shell, other] = [await open(), await open()];
+  writeFileSync('secret.jsonl', secretFile('/cut', 'ip:10.0.0.1:r'));
+  // The length of the ACL follows the path.
+  await beforeRequest(shell, '/cut\0\0\0\x01', (proxy) => proxy.closeConnections());
+  await execute(shell, 'import secret.jsonl');
+  expect([stderr[0], shell.exitCode]).toEqual([expect.stringContaining("/cut may keep the importer's ACL entry"), 1]);
+  expect((await execute(shell, 'whoami')).join()).not.toContain('digest');
+  await execute(other, 'setAcl /cut world:anyone:r');
+  expect(stderr.at(-1)).toBe('Insufficient permission : /cut');
+});
+
+test("an anonymous import does not give a file's auth entry to its own random password", async () => {
+  const shell = await open();
+  writeFileSync('secret.jsonl', secretFile('/unowned', 'auth::cdrwa'));
+  await execute(shell, 'import secret.jsonl');
+  expect([stderr, shell.exitCode]).toEqual([['Acl is not valid : /unowned'], 1]);
 });
 
 test('import refuses masked password hashes, and warns about lost sequence counters', async () => {
@@ -392,8 +445,6 @@ test('after connect with a surplus word, no command runs on the previous server'
   await execute(shell, `connect ${server.connectString} /chroot`, 'create /misplaced');
   expect(stderr).toEqual([expect.stringContaining('Too many arguments'), 'Not connected']);
 });
-
-let nodeCount = 0;
 
 test.each([
   ['set @ new # comment', 'get @', 'new'],
