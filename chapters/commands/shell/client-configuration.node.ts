@@ -9,7 +9,7 @@ import { resolve } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { decodeConfigFile, parseConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
-import type { Environment, JvmProperties, JvmProperty } from '#07-standalone-startup/config/jvm-flags.js';
+import type { Environment, JvmProperty } from '#07-standalone-startup/config/jvm-flags.js';
 import { JAVA_REVOCATION_PROPERTIES } from '#07-standalone-startup/config/unsupported-protections.js';
 import { javaInteger } from '#07-standalone-startup/config/value-types.js';
 import type { NodeConnectOptions } from '#10-client-cnxn/api/connect.node.js';
@@ -17,7 +17,6 @@ import { loadJvmProperties } from '#commands/jvm-environment.node.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
 import type { Credentials } from '#security/sasl/digest-md5.js';
 import { credentialsOf, JaasError, jaasFilePath, parseJaasFile } from '#security/sasl/jaas-file.js';
-import { KeyStoreError } from '#security/tls/key-store-contents.js';
 import { type StoreFile, TLS_PROTOCOLS } from '#security/tls/tls-config.js';
 import { TlsKeys } from '#security/tls/tls-keys.node.js';
 
@@ -31,7 +30,7 @@ type PropertyMap = ReadonlyMap<string, string>;
  * @param path the properties file, or null if there is none
  * @param overrides take precedence over the file, which takes precedence over the environment
  * @returns options for `connect`
- * @throws {CommandLineError} if the file, or a file that it refers to, cannot be read, or if a value is invalid
+ * @throws {Error} if the file, or a file that it refers to, cannot be read, or if a value is invalid
  */
 export function readClientConfiguration(
   path: string | null,
@@ -43,20 +42,13 @@ export function readClientConfiguration(
   const from = (source: string, properties: PropertyMap): [string, JvmProperty][] =>
     [...properties].map(([key, value]) => [key, { value, source }]);
   const explicit = new Map([...from(`${path}`, file), ...from('the command line', overrides)]);
-  const properties = new Map([...readEnvironment(environment, [...explicit.keys()], warn), ...explicit]);
+  const overridden = [...explicit.keys()];
+  const inherited = loadJvmProperties({ environment, program: 'client', configFile: null, overridden }, { warn });
+  const properties = new Map([...inherited, ...explicit]);
   const values = new Map([...properties].map(([key, { value }]) => [key, value]));
   const maxFrameBytes = readMaxBuffer(properties.get(MAX_BUFFER_KEY));
   const sasl = readCredentials(values, explicit.has(JAAS_FILE_KEY) || values.has('zookeeper.sasl.clientconfig'));
   return { tls: readTls(values, warn), ...(sasl && { sasl }), ...(maxFrameBytes !== null && { maxFrameBytes }) };
-}
-
-function readEnvironment(environment: Environment, overridden: readonly string[], warn: Warn): JvmProperties {
-  try {
-    return loadJvmProperties({ environment, program: 'client', configFile: null, overridden }, { warn });
-  } catch (error) {
-    if (error instanceof ConfigError) throw new CommandLineError(error.message);
-    throw error;
-  }
 }
 
 function readMaxBuffer(property: JvmProperty | undefined): number | null {
@@ -119,23 +111,18 @@ function readTls(values: PropertyMap, warn: Warn): ConnectionOptions | false {
   const protocols = TLS_PROTOCOLS.filter(
     (protocol) => requestedProtocols.length === 0 || requestedProtocols.includes(protocol),
   );
-  try {
-    const { forClient } = new TlsKeys(
-      {
-        keyStore: store('keyStore'),
-        trustStore: getPath('ssl.trustStore.location') === '' ? javaTrustStore(values) : store('trustStore'),
-        protocols,
-        cipherSuites: getList('ssl.ciphersuites'),
-        isReloaded: false,
-      },
-      { info() {}, warn, error: warn },
-    );
-    const verifyHostname = getBoolean('ssl.hostnameVerification', true);
-    return { ...forClient, ...(!verifyHostname && { checkServerIdentity: () => undefined }) };
-  } catch (error) {
-    if (error instanceof KeyStoreError) throw new CommandLineError(error.message);
-    throw error;
-  }
+  const { forClient } = new TlsKeys(
+    {
+      keyStore: store('keyStore'),
+      trustStore: getPath('ssl.trustStore.location') === '' ? javaTrustStore(values) : store('trustStore'),
+      protocols,
+      cipherSuites: getList('ssl.ciphersuites'),
+      isReloaded: false,
+    },
+    { info() {}, warn, error: warn },
+  );
+  const verifyHostname = getBoolean('ssl.hostnameVerification', true);
+  return { ...forClient, ...(!verifyHostname && { checkServerIdentity: () => undefined }) };
 }
 
 /** Java's default trust store. Without it, the shell would trust all the public CAs that Node.js knows. */
