@@ -1,6 +1,7 @@
 /** Writes an export. A regular file is replaced whole or not at all, by one that only its owner can read. */
 import fs from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { pipeline } from 'node:stream/promises';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
 import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 
@@ -10,7 +11,8 @@ import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-dir
  */
 export async function writeFile(path: string, bytes: Uint8Array): Promise<void> {
   const stats = fs.statSync(path, { throwIfNoEntry: false });
-  if (stats && !stats.isFile()) return fs.promises.writeFile(path, bytes);
+  // Unlike `fs.writeFile`, a stream is listed as an active resource, by which the shell notices that it is blocked.
+  if (stats && !stats.isFile()) return pipeline([bytes], fs.createWriteStream(path));
   const directory = fs.realpathSync.native(dirname(path));
   // /dev/stdout leads here if it is redirected to a file, which the caller may be appending to.
   if (/^\/(dev|proc\/\d+)\/fd$/.test(directory))

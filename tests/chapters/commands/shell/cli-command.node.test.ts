@@ -90,6 +90,12 @@ test.skipIf(isWindows)('an export that cannot be written whole leaves only the o
   expect([exitCode, readdirSync(directory), readFileSync(`${directory}/old`, 'utf8')]).toEqual([1, ['old'], 'old\n']);
 });
 
+test.skipIf(isWindows)('a signal ends an export whose FIFO is not being read', async () => {
+  await client.create('/unread', 'x'.repeat(500_000));
+  const { exitCode } = await exportInBash('mkfifo fifo; "$@" export /unread fifo & exec 3< fifo; kill $!; wait $!');
+  expect(exitCode).toBe(143);
+});
+
 test('a single watch ends when its output has no reader', async () => {
   const child = spawnShell('watch', '/a');
   child.stdout.destroy();
