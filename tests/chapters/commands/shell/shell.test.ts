@@ -425,7 +425,7 @@ test.each([
   const shell = await open();
   const file = 'value.jsonl';
   writeFileSync(file, `{"path":"/v","data":"new"}\n{"path":"/v/a","data":${input}}\n`);
-  await execute(shell, 'create /v old', /^\w/.test(input) ? input : `import -f ${file}`);
+  await execute(shell, 'deleteall /v', 'create /v old', /^\w/.test(input) ? input : `import -f ${file}`);
   expect([stderr.at(-1), shell.exitCode]).toEqual([expect.stringContaining(error), 1]);
   expect(await execute(shell, 'get /v', 'ls /v')).toEqual(['old', '[]']);
 });
