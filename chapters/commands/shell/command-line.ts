@@ -58,16 +58,23 @@ export const isInteger = (word: string): boolean => /^-?\d+$/.test(word);
 /**
  * Separates options from positional arguments, in any order. Negative numbers and everything after `--` are positional.
  * @param optionSpec space-separated option names; a trailing colon marks one that takes a value: `s w v:`
+ * @param maxArgs after this many positional arguments, a word that starts with `#` begins a comment
  * @throws {CommandLineError} if an option is unknown, lacks its value, or has two different ones
  */
-export function parseArgs(words: readonly string[], optionSpec: string): ParsedArgs {
+export function parseArgs(
+  words: readonly string[],
+  optionSpec: string,
+  maxArgs = Number.POSITIVE_INFINITY,
+): ParsedArgs {
   const takesValue = new Map(optionSpec.split(' ').map((name) => [name.replace(':', ''), name.endsWith(':')]));
   const flags = new Map<string, string>();
   const positionals: string[] = [];
   const rest = words.values();
+  let takesOptions = true;
   for (const token of rest) {
-    if (token === '--') return { flags, args: [...positionals, ...rest] };
-    if (isOption(token)) readOption(token, rest);
+    if (positionals.length === maxArgs && token.startsWith('#')) break;
+    if (takesOptions && token === '--') takesOptions = false;
+    else if (takesOptions && isOption(token)) readOption(token, rest);
     else positionals.push(token);
   }
   return { flags, args: positionals };

@@ -62,7 +62,7 @@ export interface ShellFiles {
 /** @throws {CommandLineError} if the words do not fit the command */
 export function parseCommand(name: string, command: ShellCommand, words: readonly string[]): ParsedArgs {
   const { usage, options = '', minArgs = 0, maxArgs } = command;
-  const { flags, args } = parseArgs(words, options);
+  const { flags, args } = parseArgs(words, options, maxArgs);
   if (args.length < minArgs) throw new CommandLineError(`${name} ${usage}`);
   if (maxArgs === undefined) return { flags, args };
   if (args.length > maxArgs) {
@@ -70,7 +70,7 @@ export function parseCommand(name: string, command: ShellCommand, words: readonl
     const versionAdvice = options.includes('v:') ? ' Pass a version with -v.' : '';
     throw new CommandLineError(`Too many arguments. ${QUOTING_ADVICE}${versionAdvice} Usage: ${name} ${usage}`);
   }
-  for (const word of words) checkedText(word);
+  for (const word of [...args, ...flags.values()]) checkedText(word);
   return { flags, args };
 }
 

@@ -147,7 +147,7 @@ export class Shell {
     await this.run(line);
   }
 
-  /** Executes a line, or the words of a program's arguments, which have no quotes or comments. Sets `exitCode`. */
+  /** Executes a line, or the words of a program's arguments, which have no quotes. Sets `exitCode`. */
   async run(input: string | readonly string[]): Promise<void> {
     const { signal } = this.interruptController;
     const clock = this.client?.world.clock;

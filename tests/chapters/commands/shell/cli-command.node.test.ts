@@ -138,7 +138,7 @@ test.each([
   ['a script with a BOM and CRLF', [], Buffer.from('\ufeffset /a é\u2028\ufffd\r\n'), 'é\u2028\ufffd'],
   ['a script in Latin-1', [], Buffer.from('set /a café\n', 'latin1'), 'old'],
   ['an argument that looks like a comment', ['set', '/a', '#'], '', '#'],
-  ['arguments that a comment would cut short', ['set', '/a', 'room', '#', '101'], '', 'old'],
+  ['a comment among the arguments', ['set', '/a', 'new', '#', 'comment'], '', 'new'],
   ['an argument that looks like a request for help', ['set', '/a', '--', '-h'], '', '-h'],
 ])('the value in %s is stored exactly or refused', async (_, words, script, expected) => {
   await client.setData('/a', 'old');
