@@ -9,8 +9,8 @@
  * its node and waits for the lowest node to be deleted. The owner of the lowest node waits for the highest one instead,
  * and leaves last.
  *
- * Invariant: a leaving member waits only for nodes that are older than `ready`. A newer one, such as that of a restarted
- * process, is still waiting to enter, and may need this member to enter again first.
+ * Invariant: a leaving member waits only for members that have been admitted. A node that is newer than `ready`, such as
+ * that of a restarted process, is still waiting to enter, and may need this member to enter again first.
  *
  * @apache curator.DistributedDoubleBarrier
  */
@@ -21,12 +21,12 @@ import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
-import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { waitForDeletion } from '#21-distributed-lock/barrier.js';
 import { createContenderNode, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
 import { BarrierMember } from '#21-distributed-lock/support/barrier-member.js';
 import { withoutContainers } from '#21-distributed-lock/support/client-view.js';
-import { listChildren, withoutStrayWatches } from '#21-distributed-lock/support/contenders.js';
+import { withoutStrayWatches } from '#21-distributed-lock/support/contenders.js';
 import { untilDeadline } from '#21-distributed-lock/support/deadline.js';
 import { deleteOwnNode } from '#21-distributed-lock/support/delete-own-node.js';
 import { READY_NODE, ReadyNode } from '#21-distributed-lock/support/ready-node.js';
@@ -40,6 +40,9 @@ export interface DoubleBarrierOptions extends RecipeOptions {
   /** Stored in this member's node, for diagnostics. Default: an empty string. */
   readonly name?: string;
 }
+
+/** Curator names a member's node with a bare UUID. */
+const CURATOR_MEMBER = /^[0-9a-f-]{36}$/;
 
 const DOUBLE_BARRIER_OPTIONS: OptionSchema<DoubleBarrierOptions> = { name: aString, ...RECIPE_OPTIONS };
 
@@ -166,6 +169,8 @@ export class Participation {
   private otherMembers: readonly string[] | null = null;
   /** Nodes created after this zxid belong to a later round. Curator and kazoo use the same names in every round. */
   private roundZxid: bigint;
+  /** The same limit for Curator's members, which join a round without waiting for as long as `ready` exists. */
+  private curatorZxid: bigint;
   private removal: Promise<void> | null = null;
 
   /** @internal */
@@ -174,6 +179,7 @@ export class Participation {
     this.member = member;
     this.lockNode = lockNode;
     this.roundZxid = roundZxid;
+    this.curatorZxid = roundZxid;
   }
 
   /** Aborted when this member's connection is lost or its node is deleted. It can be late, like `HeldLock.signal`. */
@@ -199,7 +205,8 @@ export class Participation {
         if (first === undefined || last === undefined) break;
         if (ownName > first) await abortable(this.removeOwnNode(), signal);
         const awaited = ownName < first ? last : first;
-        if (!(await waitForDeletion(session, makePath(recipe.path, awaited), waitLimits, this.roundZxid))) return null;
+        const maxCzxid = CURATOR_MEMBER.test(awaited) ? this.curatorZxid : this.roundZxid;
+        if (!(await waitForDeletion(session, makePath(recipe.path, awaited), waitLimits, maxCzxid))) return null;
         this.otherMembers = otherMembers.filter((name) => name !== awaited);
       }
       // `ready` goes first, because the next round can start as soon as the last member's node is gone.
@@ -220,12 +227,18 @@ export class Participation {
   private async remainingMembers(session: ZooKeeper, ownName: string, signal: AbortSignal): Promise<string[]> {
     const { path } = this.recipe;
     const readReady = () => session.exists(makePath(path, READY_NODE), { signal });
-    const [ready, children] = await Promise.all([
+    const list = () => session.getChildren(path, { signal }).catch(ignoreNoNode);
+    const [ready, listing] = await Promise.all([
       this.otherMembers === null && withRetry(session, readReady, signal),
-      listChildren(session, path, signal),
+      withRetry(session, list, signal),
     ]);
+    if (!listing) return [];
+    const { children, stat } = listing;
     // The round cannot end while this member's node exists, so a newer `ready` has admitted further members to it.
-    if (ready && children.includes(ownName)) this.roundZxid = ready.czxid;
+    if (ready && children.includes(ownName)) {
+      this.roundZxid = ready.czxid;
+      this.curatorZxid = stat.pzxid;
+    }
     this.otherMembers ??= children.filter((name) => name !== READY_NODE && name !== ownName);
     return this.otherMembers.filter((name) => children.includes(name)).sort();
   }

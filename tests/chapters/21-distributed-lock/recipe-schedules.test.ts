@@ -175,6 +175,19 @@ describe('at a barrier,', () => {
       await member?.leave({ timeoutMs: 1000 });
       await Promise.all([entering, enterWithThree(alice), enterWithThree(bob)]);
     },
+    'leave waits for a restarted Curator member, which passes as soon as it finds `ready`': async ({
+      zoo,
+      alice,
+      bob,
+    }) => {
+      const carol = await zoo.connect('carol');
+      const [member] = await Promise.all([enter(alice), enter(carol)]);
+      await carol.close();
+      const node = await bob.create(`${PATH}/5f0c1b8e-9d0a-4c57-8f43-2f6c1c6a0b11`, '', { mode: CreateMode.ephemeral });
+      await timesOut(member.leave({ timeoutMs: 1000 }));
+      await bob.delete(node);
+      await member.leave({ timeoutMs: 1000 });
+    },
     'leave does not delete a `ready` that is replaced just before': async ({ zoo, network, alice, bob }) => {
       const carol = await zoo.connect('carol');
       const [member] = await Promise.all([enter(alice), enter(carol)]);
