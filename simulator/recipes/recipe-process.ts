@@ -101,7 +101,7 @@ export class RecipeProcess {
     this.history = history;
   }
 
-  /** Whether it runs on the machine that most faults hit. */
+  /** True for one process at a time, which a model can let wait for the others. */
   get isFirst(): boolean {
     return this.name === 'client1';
   }
