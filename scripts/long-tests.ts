@@ -27,7 +27,6 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
   ],
   'simulations with many seeds or large data': [
     'chapters/01-data-model/path-map.test.ts',
-    'tests/chapters/10-client-cnxn/watches/rearming-programs.node.test.ts',
     'chapters/13-curator/tree-cache.test.ts',
     'tests/chapters/07-standalone-startup/config/extreme-values.test.ts',
     'chapters/29-zab/member/ensemble-restore.test.ts',

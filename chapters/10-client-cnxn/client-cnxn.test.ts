@@ -351,7 +351,7 @@ describe('results and events', () => {
     const other: string[] = [];
     fixture.recordOutcome(
       'read',
-      zk.getData('/a', { watch: ({ type, state, path }) => other.push(`${type} ${state} ${path}`) }),
+      zk.getData('/a', { watch: ({ type, state, path }) => other.push(`${type} ${state} ${path}`), once: false }),
     );
     await fixture.runFor(10);
     replyWithData(server.last, 1, '');

@@ -10,7 +10,6 @@
  */
 
 import type { Clock, Log } from '#00-introduction/world.js';
-import { callWatcher } from '#10-client-cnxn/watches/rearming.js';
 import type { WatchedEvent, Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { Fifo } from '#runtime/fifo.js';
 
@@ -83,7 +82,7 @@ class WatcherNotification {
       log.error(`a watcher threw an error while handling ${type === 'None' ? state : `${type} ${path}`}`, error);
     for (const watcher of this.watchers) {
       try {
-        const result = callWatcher(watcher, this.event);
+        const result: unknown = watcher(this.event);
         // Requests that an async watcher makes after close always fail, which is not worth logging.
         if (result instanceof Promise) result.catch(state === 'Closed' ? () => {} : logError);
       } catch (error) {

@@ -61,7 +61,6 @@ import {
   waitForState,
   waitForStatus,
 } from '#10-client-cnxn/session/session-status.js';
-import { lineageFinder } from '#10-client-cnxn/watches/rearming.js';
 import { type ChangesOptions, watchChanges } from '#10-client-cnxn/watches/watch-changes.js';
 import type { RequestedWatcher } from '#10-client-cnxn/watches/watch-registration.js';
 import { addWatchRequest, type RemoveWatchesOptions, removeWatches } from '#10-client-cnxn/watches/watch-requests.js';
@@ -625,7 +624,7 @@ export class ZooKeeper extends Emitter<ClientEvents> {
   private watcherOf(options: WatchOptions | undefined): RequestedWatcher | undefined {
     if (options === undefined) return undefined;
     checkOptions('read options', options, WATCH_OPTIONS);
-    const { watch = false, once } = options;
+    const { watch = false, once = true } = options;
     if (watch === false) return undefined;
     const watcher = watch === true ? this.cnxn.watches.defaultWatcher : watch;
     if (!watcher) {
@@ -633,7 +632,6 @@ export class ZooKeeper extends Emitter<ClientEvents> {
         'watch: true requires a default watcher; pass a watcher to connect, or pass a function as watch',
       );
     }
-    const findLineage = once || watch === true ? undefined : lineageFinder(this.world, watcher);
-    return { watcher, isOnce: once, isKept: this.source.renews, findLineage };
+    return { watcher, isOnce: once, isKept: this.source.renews };
   }
 }

@@ -248,7 +248,7 @@ export class Participation {
 function deletionSignal(session: ZooKeeper, path: string): AbortSignal {
   const controller = new AbortController();
   const setWatch = (): void => {
-    withRetry(session, () => session.getData(path, { watch, once: true })).catch((error: unknown) => {
+    withRetry(session, () => session.getData(path, { watch })).catch((error: unknown) => {
       if (hasErrorCode(error, ErrorCode.NoNode)) controller.abort(error);
     });
   };

@@ -118,6 +118,16 @@ test('a paused controller is replaced, and its stale requests are rejected', asy
   expect(await cluster.stateOf(0)).toMatchObject({ leader: 2, isr: [2] });
 });
 
+test('a controller steps down while it is disconnected, and then resumes its term', async () => {
+  const cluster = await KafkaCluster.start([[1, 2, 3]]);
+  const { simulation } = cluster.zoo;
+  simulation.network.breakConnections('w1', 'server');
+  await simulation.runFor(10);
+  expect(cluster.controllers).toEqual([]);
+  await simulation.runFor(SESSION_TIMEOUT_MS);
+  expect(cluster.controllers).toEqual([[1, 1]]);
+});
+
 test('an administrator can force a controller election', async () => {
   const cluster = await KafkaCluster.start([[1, 2, 3]]);
   const { zoo, admin } = cluster;

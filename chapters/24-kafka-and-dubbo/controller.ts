@@ -85,8 +85,8 @@ export class Controller {
   private async run(): Promise<void> {
     const { client, cache } = this;
     try {
-      // The watch also fires on connection state changes.
-      const node = await client.exists(CONTROLLER_PATH, { watch: this.stepDown });
+      // With `once: false`, the watcher is also called when the connection's state changes.
+      const node = await client.exists(CONTROLLER_PATH, { watch: this.stepDown, once: false });
       if (node?.ephemeralOwner !== client.sessionId) return;
       for await (const change of cache.changes()) {
         if (this.hasResigned) return;

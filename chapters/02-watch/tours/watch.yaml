@@ -229,7 +229,7 @@ steps:
     ours:
       file: 10-client-cnxn/delivery-queue.ts
       at: WatcherNotification.dispatch
-      calls: callWatcher
+      calls: watcher
       show: { path: this.event.path, type: this.event.type }
       when: { path: /payout/config }
     difference: Zoowalk calls the callback on the event loop, where it must not block.

@@ -1,6 +1,5 @@
 /** The public `connect` function for Node.js, which adds the real network, clock and log, and TLS. */
 
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { Buffer } from 'node:buffer';
 import { X509Certificate } from 'node:crypto';
 import tls from 'node:tls';
@@ -11,7 +10,6 @@ import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { connectTimeout } from '#10-client-cnxn/session/connect-scope.js';
 import { NODE_DIAGNOSTICS } from '#10-client-cnxn/session/diagnostics.node.js';
-import { setCallTracker, type WatcherCall } from '#10-client-cnxn/watches/rearming.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { isClosed } from '#runtime/node/closed-servers.node.js';
 import { timeoutSignal } from '#runtime/node/real-clock.node.js';
@@ -19,8 +17,6 @@ import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
 import { anything, isOptionsObject } from '#runtime/option-validation.js';
 import { TlsNetwork } from '#security/tls/tls-network.node.js';
-
-const callTracker = new AsyncLocalStorage<WatcherCall | undefined>();
 
 connectTimeout.createSignal = timeoutSignal;
 
@@ -56,7 +52,6 @@ export interface NodeConnectOptions extends ConnectOptions {
  */
 export async function connect(connectString: string, options: NodeConnectOptions = {}): Promise<ZooKeeper> {
   checkOptions('connect options', options, { ...CONNECT_OPTIONS, tls: anything });
-  setCallTracker(callTracker);
   const world = realWorld({ log: new RealLog({ level: 'warn' }) });
   const platform = { isPermanentlyClosed: isClosed, diagnostics: NODE_DIAGNOSTICS };
   if (!('tls' in options)) return connectIn(world, connectString, options, platform);

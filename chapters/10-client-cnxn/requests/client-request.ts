@@ -15,7 +15,11 @@ import type { OpCode } from '#06-network-protocol/opcodes.js';
 import { type FailedOperation, OperationError } from '#10-client-cnxn/client-errors.js';
 import type { CancelableCall } from '#10-client-cnxn/requests/call-limits.js';
 import type { Chroot } from '#10-client-cnxn/requests/chroot.js';
-import type { ClientWatchRegistry, WatchKind } from '#10-client-cnxn/watches/client-watch-registry.js';
+import {
+  type ClientWatchRegistry,
+  MAX_WATCHERS_PER_WATCH,
+  type WatchKind,
+} from '#10-client-cnxn/watches/client-watch-registry.js';
 import type { ServerWatch, ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
 import type { RequestedWatcher } from '#10-client-cnxn/watches/watch-registration.js';
 
@@ -111,15 +115,11 @@ export class Packet<T = unknown> implements CancelableCall {
     const refusal = this.coveringWatch?.refusal;
     if (refusal) this.error ??= new OperationError(refusal, { ...this.status, outcome: 'notDone' });
     if (this.error || this.isCanceled || !request.watch) return;
-    const { kind, path, watcher, isOnce, isKept, findLineage } = request.watch;
+    const { path, watcher, isOnce, isKept } = request.watch;
+    const kind = isAbsent ? 'exist' : request.watch.kind;
     const stat = isKept ? request.statOf?.(this.result as T) : null;
-    watches.register(
-      isAbsent ? 'exist' : kind,
-      path,
-      watcher,
-      { isOnce, isKept, stat },
-      findLineage?.bind(null, `${kind} ${path}`),
-    );
+    if (watches.isFull(kind, path, watcher)) this.error = tooManyWatchers(request);
+    else watches.register(kind, path, watcher, { isOnce, isKept, stat });
   }
 
   /**
@@ -168,4 +168,9 @@ export class Packet<T = unknown> implements CancelableCall {
     if (isSent) return `${operation} was sent, but no reply arrived`;
     return code === Code.ConnectionLoss ? `${operation} was not sent` : undefined;
   }
+}
+
+function tooManyWatchers({ operation, path }: ClientRequest<unknown>): RangeError {
+  const advice = 'if a watcher sets several watches again, pass the same function every time, not a new closure';
+  return new RangeError(`${operation} ${path}: the watch already has ${MAX_WATCHERS_PER_WATCH} watchers; ${advice}`);
 }

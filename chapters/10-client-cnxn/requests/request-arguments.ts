@@ -59,15 +59,12 @@ export interface CreateNodeOptions extends CreateOptions {
 
 /** Options for reads that can set a watch. */
 export interface WatchOptions extends CallOptions {
-  /**
-   * Sets a one-shot watch that fires on the next change. Pass a watcher, or `true` to use the default watcher. Until
-   * then, the watcher also receives every session event, whose type is `None`, unless `once` is set or a session
-   * event has led to a further closure of the same function on this watch.
-   */
+  /** Sets a one-shot watch that fires on the next change. Pass a watcher, or `true` to use the default watcher. */
   readonly watch?: Watcher | boolean;
   /**
-   * Calls the watcher exactly once: for the change, or with a session event if the watch ends without one because the
-   * session is lost. Default: false.
+   * Calls the watcher exactly once: for the change, or when the watch ends without one, for example because the session
+   * is lost. With `false`, it also receives every session event until then, as in Java. These have the type `None` and
+   * leave the watch in place. The default watcher always receives them. Default: true.
    */
   readonly once?: boolean;
 }

@@ -172,7 +172,7 @@ steps:
     ours:
       file: 10-client-cnxn/delivery-queue.ts
       at: WatcherNotification.dispatch
-      calls: callWatcher
+      calls: watcher
       show: { event: this.event.type, state: this.event.state }
       when: { state: Disconnected }
       folds: [{ at: 'const { type', lines: 3 }, { at: // Requests that, lines: 2 }]
@@ -340,7 +340,7 @@ steps:
     ours:
       file: 10-client-cnxn/delivery-queue.ts
       at: WatcherNotification.dispatch
-      calls: callWatcher
+      calls: watcher
       show: { event: this.event.type, state: this.event.state }
       when: { event: NodeDataChanged }
       folds: [{ at: 'const { type', lines: 3 }, { at: // Requests that, lines: 2 }]

@@ -12,7 +12,6 @@
 
 import type { EventTypeName, KeeperStateName } from '#06-network-protocol/event-types.js';
 import { parentOf } from '#06-network-protocol/znode/paths.js';
-import type { Lineage, Watchers } from '#10-client-cnxn/watches/rearming.js';
 import { ServerWatches } from '#10-client-cnxn/watches/server-watches.js';
 import {
   addRegistration,
@@ -30,6 +29,9 @@ export const persistentKinds = ['persistent', 'persistentRecursive'] as const;
 
 /** An event, and the watchers that receive it. */
 export type Notification = readonly [type: EventTypeName, path: string, watchers: ReadonlySet<Watcher>];
+
+/** Stops a program whose closures multiply with every change, before it runs out of memory. */
+export const MAX_WATCHERS_PER_WATCH = 100_000;
 
 type WatchTable = Map<string, Registrations>;
 
@@ -74,18 +76,18 @@ export class ClientWatchRegistry {
     return settled;
   }
 
-  register(
-    kind: WatchKind,
-    path: string,
-    watcher: Watcher,
-    options?: Omit<WatchRegistration, 'watcher'>,
-    findLineage?: (others: Watchers) => Lineage,
-  ): void {
+  register(kind: WatchKind, path: string, watcher: Watcher, options?: Omit<WatchRegistration, 'watcher'>): void {
     // A reply has arrived, so the next event belongs to a later change.
     this.impliedParent = null;
     const registrations = this.tables[kind].get(path) ?? new Map();
     this.tables[kind].set(path, registrations);
-    addRegistration(registrations, { ...options, watcher }, findLineage);
+    addRegistration(registrations, { ...options, watcher });
+  }
+
+  /** Whether the watch has no room for this watcher. */
+  isFull(kind: WatchKind, path: string, watcher: Watcher): boolean {
+    const registrations = this.tables[kind].get(path);
+    return !!registrations && registrations.size >= MAX_WATCHERS_PER_WATCH && !registrations.has(watcher);
   }
 
   /** The watched paths, for restoring the watches after a reconnect. */
@@ -124,12 +126,12 @@ export class ClientWatchRegistry {
     return watchersOf(result.filter(matches));
   }
 
-  /** The watchers that receive a session event. A `once` or muted watcher receives only one that ends its watch. */
+  /** The watchers that receive a session event. A `once` watcher receives only one that ends its watch. */
   forSessionEvent(state: KeeperStateName, previous: KeeperStateName): Set<Watcher> {
     const endsAll = state === 'AuthFailed' || (state === 'Closed' && previous !== 'AuthFailed');
-    return this.all(({ isOnce, isKept, lineage }) => {
+    return this.all(({ isOnce, isKept }) => {
       const endsWatch = endsAll || (state === 'Expired' && !isKept);
-      return endsWatch || !(isOnce || lineage?.isMuted);
+      return endsWatch || !isOnce;
     });
   }
 

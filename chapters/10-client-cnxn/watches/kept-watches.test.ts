@@ -48,7 +48,7 @@ test.each([
     const { zoo, client, wipe } = await setUp();
     const { simulation } = zoo;
     const events: string[] = [];
-    const options = { watch: ({ type, path }: WatchedEvent) => events.push(`${type} ${path}`), once: true };
+    const options = { watch: ({ type, path }: WatchedEvent) => events.push(`${type} ${path}`) };
     for (const path of ['/config', '/jobs/old', '/jobs/new', '/zookeeper'])
       await zoo.settle(client.exists(path, options));
     for (const path of ['/jobs', '/zookeeper']) await zoo.settle(client.getChildren(path, options));

@@ -69,7 +69,7 @@ export class TreeReader implements TreeSource {
       if (!hasErrorCode(error, ErrorCode.Unimplemented)) throw error;
       this.usesOneShotWatches = true;
       if (this.isClosed) return;
-      // A `once` watcher does not learn of a reconnect.
+      // A one-shot watcher does not learn of a reconnect.
       const unsubscribe = client.onState((state) => onEvent({ type: 'None', state, path: null }));
       signal.addEventListener('abort', unsubscribe);
     }
@@ -96,7 +96,7 @@ export class TreeReader implements TreeSource {
   async readChildren(path: string, { stat }: CachedNode): Promise<readonly string[] | undefined> {
     if (this.levelsBelow(path) === 0 || stat.numChildren === 0) return [];
     const result = await this.throttledRead(() =>
-      this.client.getChildren(path, { watch: this.usesOneShotWatches && this.onEvent, once: true }),
+      this.client.getChildren(path, { watch: this.usesOneShotWatches && this.onEvent }),
     );
     if (this.usesOneShotWatches) {
       if (this.isClosed) this.removeWatches(path);
@@ -117,10 +117,10 @@ export class TreeReader implements TreeSource {
     const isRoot = path === this.subtree.root;
     const [children, stat, node] = await Promise.all([
       // Sent first, so that the Stat from getData counts every child created before this watch was set.
-      this.levelsBelow(path) > 0 ? this.throttledRead(() => client.getChildren(path, { watch, once: true })) : false,
+      this.levelsBelow(path) > 0 ? this.throttledRead(() => client.getChildren(path, { watch })) : false,
       // Only exists can set a watch on a node that does not exist.
-      isRoot ? this.throttledRead(() => client.exists(path, { watch, once: true })) : false,
-      this.throttledRead(() => client.getData(path, { watch, once: true })),
+      isRoot ? this.throttledRead(() => client.exists(path, { watch })) : false,
+      this.throttledRead(() => client.getData(path, { watch })),
     ]);
     if (this.isClosed) this.removeWatches(path);
     else if (!this.pzxids.has(path)) this.pzxids.set(path, NO_ZXID);

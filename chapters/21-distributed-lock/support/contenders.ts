@@ -96,12 +96,10 @@ function createGuardedView(session: ZooKeeper): ZooKeeper {
     <T>(read: (path: string, options?: WatchOptions) => Promise<T>) =>
     async (path: string, options?: WatchOptions): Promise<T> => {
       const { watch, signal } = options ?? {};
-      if (typeof watch !== 'function') return read(path, options);
-      // A contender has a status listener, so its watchers need no session events.
-      if (!signal) return read(path, { ...options, once: true });
+      if (typeof watch !== 'function' || !signal) return read(path, options);
       signal.throwIfAborted();
       // The client registers a watch, and so can remove it, only if the read runs to completion.
-      const reply = read(path, { watch, once: true }).then((result) => {
+      const reply = read(path, { watch }).then((result) => {
         if (result === null || signal.aborted) removeWatch(session, path, watch);
         return result;
       });

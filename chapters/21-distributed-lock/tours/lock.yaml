@@ -202,7 +202,7 @@ steps:
     ours:
       file: 10-client-cnxn/delivery-queue.ts
       at: WatcherNotification.dispatch
-      calls: callWatcher
+      calls: watcher
       show: { event: this.event.type }
       when: { event: NodeDeleted }
       folds: [{ at: const logError, lines: 2 }]

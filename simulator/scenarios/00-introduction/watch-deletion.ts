@@ -4,7 +4,7 @@ import type { SimulatedServer, ZooKeeper } from '#simulator/cluster/server/simul
 /** @returns the time at which the client is notified; it never settles if the watch could not be set */
 export function watchDeletion(zoo: SimulatedServer, client: ZooKeeper, path: string): Promise<number> {
   return new Promise((resolve) => {
-    // A watcher is also called when the connection's state changes.
+    // A watcher is also called when its session ends.
     const watch = ({ type }: { readonly type: string }): void => {
       if (type === 'NodeDeleted') resolve(zoo.simulation.nowMs);
     };

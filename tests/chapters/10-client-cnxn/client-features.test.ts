@@ -36,7 +36,7 @@ describeServers('the client', (server) => {
     client.addAuthInfo('digest', 'alice:secret');
     await client.create('/renewal', 'private', { acl: CREATOR_ALL_ACL });
     await client.create('/mine', '', { mode: CreateMode.ephemeral });
-    const deleted = new Promise((watch) => void client.exists('/mine', { watch, once: true }));
+    const deleted = new Promise((watch) => void client.exists('/mine', { watch }));
     const changes = client.changes('/renewal');
     await changes.next();
     const renewed = once(client, 'renewed');

@@ -63,7 +63,7 @@ test.each(
   expect(step).toBeGreaterThan(5);
 });
 
-test.each(['once: true', 'client.changes'])(
+test.each(['readConfig', 'client.changes'])(
   'the example with %s ends up with the latest data, and then applies a change once',
   async (text) => {
     const run = await compileExample(exampleWith(text));

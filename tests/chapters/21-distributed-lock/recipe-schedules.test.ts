@@ -353,7 +353,7 @@ describe('Snowflake IDs that are ahead of the clock keep increasing', () => {
       await sleep(bob.world, 10_000);
       await bob.create('/ids/workers/1023');
       // Alice first gets worker ID 0, which bob's fast clock has used, and then worker ID 1.
-      await bob.exists('/ids/workers/0', { watch: () => void bob.delete('/ids/workers/1'), once: true });
+      await bob.exists('/ids/workers/0', { watch: () => void bob.delete('/ids/workers/1') });
       await ids.next();
       await sleep(bob.world, 1000);
       expect(await ids.next()).toBeGreaterThan(first);

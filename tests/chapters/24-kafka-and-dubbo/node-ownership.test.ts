@@ -45,7 +45,7 @@ test('a broker restores its deleted node, whenever its connection is reset', () 
     await zoo.settle(Broker.start(() => zoo.connect('a'), { id: 1, host: 'a', port: 9092, sendRequest: () => {} }));
     await zoo.simulation.runFor(200);
     await zoo.settle(admin.delete(brokerPath(1)));
-    await advance(zoo, new Promise((watch) => void admin.exists(brokerPath(1), { watch, once: true })));
+    await advance(zoo, new Promise((watch) => void admin.exists(brokerPath(1), { watch })));
     zoo.inject('reset', 'a');
     await zoo.recover();
     expect(await zoo.settle(admin.exists(brokerPath(1)))).not.toBeNull();

@@ -236,7 +236,7 @@ describeServers('the table of states', (server) => {
     const { sessionId, sessionPassword, sessionTimeoutMs } = client;
     const path = `/${sessionId}`;
     await client.multi([path, `${path}/leaf`, `${path}/tree`].map((path) => ({ op: 'create', path })));
-    await client.exists(`${path}/watched`, { watch: () => {}, once: true });
+    await client.exists(`${path}/watched`, { watch: () => {} });
     const first = { sessionId, sessionPassword, sessionTimeoutMs };
     const subject = { client, path, proxy, first, address: `127.0.0.1:${running.port}` };
     await STATES[state]?.(subject);
