@@ -56,7 +56,8 @@ export class Model {
 
   enabledSteps(): Step[] {
     const steps: Step[] = [];
-    for (const { id: server, role, history, ...disk } of this.ensemble.servers) {
+    for (const disk of this.ensemble.servers) {
+      const { id: server, role, history } = disk;
       if (role === null) {
         steps.push({ kind: 'lead', server });
         for (const { id: peer, role: other } of this.ensemble.servers)
