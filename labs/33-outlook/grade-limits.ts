@@ -44,6 +44,8 @@ const ZXID_BOUNDARIES = [
   { epoch: 2 ** 31 - 3, counter: 2 ** 32 - 1004 },
 ];
 
+const STALE_LEADER: Sizes = { behind: FULL_LOG + 1, outstanding: FULL_PIPELINE, isLeaderStale: true };
+
 /** At a round number, a batch is exactly full. Small runs come first, because their reports are the simplest. */
 export const SIZES: readonly Sizes[] = [
   { behind: 50, outstanding: 40 },
@@ -55,9 +57,13 @@ export const SIZES: readonly Sizes[] = [
   { behind: FULL_LOG, outstanding: 1000, isLedByReference: true },
   ...ZXID_BOUNDARIES.flatMap((boundary) => [400, 2000].map((behind) => ({ behind, outstanding: 2, boundary }))),
   { behind: 0, outstanding: 2, voters: 9, reconnects: 300 },
-  { behind: FULL_LOG + 1, outstanding: FULL_PIPELINE, isLeaderStale: true },
+  STALE_LEADER,
 ];
-export const STEP_SIZES: readonly Sizes[] = [FULL_LOG, FULL_LOG + 1].map((behind) => ({ behind, outstanding: 1024 }));
+export const STEP_SIZES: readonly Sizes[] = [
+  ...[FULL_LOG, FULL_LOG + 1].map((behind) => ({ behind, outstanding: 1024 })),
+  { behind: 2, outstanding: FULL_PIPELINE, reconnects: 2 },
+  STALE_LEADER,
+];
 
 export const LIMIT_SITUATIONS = {
   logStart: 'a follower that joins is at the start of a full log, with a full pipeline',
