@@ -30,7 +30,11 @@ export interface Faults {
   /** Whether a run without harm is tried again, with all servers losing power right after its mistake. */
   readonly isProvoked?: boolean;
   /** Replaces the random schedule in every other run. */
-  readonly generate?: (model: Model, random: SeededRandom) => Iterable<Move>;
+  readonly generate?: (model: Model, random: SeededRandom, faults: Faults) => Iterable<Move>;
+  /** For events that the step does not ask a file to survive: a run fails only if it violates one of `invariants`. */
+  readonly ignoresOtherFailures?: boolean;
+  /** Default: 300. */
+  readonly runs?: number;
 }
 
 interface FailedRun {
@@ -69,10 +73,10 @@ export async function findShortestRun(
   onProgress: () => void,
 ): Promise<void> {
   const failures: FailedRun[] = [];
-  for (let seed = 1; seed <= RUNS; seed++) {
+  for (let seed = 1; seed <= (faults.runs ?? RUNS); seed++) {
     const random = new SeededRandom(seed);
     const generate = (model: Model): Iterable<Move> =>
-      faults.generate && seed % 2 === 0 ? faults.generate(model, random) : randomMoves(model, random, faults);
+      (faults.generate && seed % 2 === 0 ? faults.generate : randomMoves)(model, random, faults);
     const failure = run(new SilentAttempt(), zab, faults, oneOf(random, faults.scenarios), generate);
     if (failure !== null)
       failures.push(faults.isProvoked && !failure.isHarmful ? provoke(zab, faults, failure, random) : failure);
@@ -182,6 +186,7 @@ function run(
       else model.apply(move);
     }
   } catch (error) {
+    if (mistake === null && faults.ignoresOtherFailures) return null;
     if (!(error instanceof Mismatch)) return failedRun(error, false);
     const isHarmful = error.subject === HARM || error.subject === 'progress';
     if (mistake === null) return failedRun(error, isHarmful);

@@ -31,7 +31,8 @@ export function explainStall(ensemble: Ensemble, term: Term, server: Server, ser
   const cause = ensemble.isQuorum([leader.id, ...holders]) ? undefined : firstCause(explain);
   if (cause !== undefined) return cause;
   const acks = holders.length === 0 ? '' : ` and acknowledged by server ${holders.join(' and ')}`;
-  return `${name} is on the leader's disk${acks}, but the leader has not delivered it`;
+  const ownVote = ensemble.isQuorum(holders) ? '' : '. That is a quorum if the leader counts itself';
+  return `${name} is on the leader's disk${acks}${ownVote}, but the leader has not delivered it`;
 }
 
 /** @returns undefined if the follower serves, or has done all that it can until the leader has a quorum */

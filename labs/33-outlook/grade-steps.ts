@@ -35,6 +35,12 @@ function noFaults(model: Model, step: Step): boolean {
   return step.kind === 'follow' || isSpontaneous(step);
 }
 
+/** The other followers are a quorum, so a mistake in the leader's own vote is left to step 2. */
+function* slowFollower(): Generator<Move> {
+  yield { kind: 'recover', ids: [1, 2, 3, 4, 5] };
+  yield { kind: 'recover', ids: [1, 2, 3, 4] };
+}
+
 /** A follower joins late, or leaves while it has nothing that the leader has not delivered. */
 function absences(model: Model, step: Step): boolean {
   const server = model.ensemble.server(step.server);
@@ -96,6 +102,20 @@ function* slowLeader(model: Model, random: SeededRandom): Generator<Move> {
   if (isEnabled(model, fsync)) yield fsync;
 }
 
+/** Server 2 is paused, so writes need server 3 and the leader's slow disk. From step 3 on, server 3 joins late. */
+function* bareQuorum(model: Model, random: SeededRandom, { allows, endings }: Faults): Generator<Move> {
+  yield { kind: 'recover', ids: allows === noFaults ? [1, 2, 3] : [1, 2] };
+  for (let count = random.integer(3); count >= 0; count--) yield { kind: 'write', server: 1 };
+  const isAllowed = (step: Step): boolean =>
+    (step.server === 3 ? step.kind !== 'lead' : step.kind === 'receive from') && allows(model, step);
+  yield* randomSteps(model, random, SLOW_LEADER_STEPS, isAllowed);
+  yield* randomSteps(model, random, 1, (step) => step.kind === 'leave' && isAllowed(step));
+  yield* randomSteps(model, random, SLOW_LEADER_STEPS, isAllowed);
+  const fsync: Step = { kind: 'fsync all', server: 1 };
+  if (isEnabled(model, fsync)) yield fsync;
+  yield endings.includes('blackout') ? { kind: 'blackout' } : { kind: 'recover', ids: [1, 3] };
+}
+
 // ----------------------------------------------------------------------------------------------------- the steps
 
 const { fresh, five, behind, compacted, uncommitted, abandonedEpochs, emptyEpoch } = SCENARIOS;
@@ -113,31 +133,51 @@ const RECOVERY: readonly Invariant[] = [...DISCOVERY, 'history-before-epoch'];
 const FAILOVER_SCENARIOS: readonly Scenario[] = [fresh, five, behind, compacted, uncommitted];
 const ALL_SCENARIOS: readonly Scenario[] = [...FAILOVER_SCENARIOS, abandonedEpochs, emptyEpoch];
 
-function step(name: string, invariant: string, faults: Faults): void {
-  buildStep({ name, invariant }, (attempt, onProgress) => findShortestRun(attempt, zab, faults, onProgress));
+/** Few random schedules leave a write waiting for one particular vote. */
+const BARE_QUORUM = { scenarios: [fresh], runs: 40, generate: bareQuorum };
+
+function step(name: string, invariant: string, ...searches: Faults[]): void {
+  buildStep({ name, invariant }, async (attempt, onProgress) => {
+    for (const faults of searches) await findShortestRun(attempt, zab, faults, onProgress);
+  });
 }
 
 export function registerSteps(): void {
-  step('a write arrives on every server', 'All servers deliver every write, in the same order.', {
-    scenarios: [fresh, five],
-    allows: noFaults,
-    endings: ['all'],
-    invariants: EXCHANGE,
-  });
+  step(
+    'a write arrives on every server',
+    'All servers deliver every write, in the same order.',
+    {
+      scenarios: [fresh, five],
+      allows: noFaults,
+      endings: ['all'],
+      invariants: EXCHANGE,
+    },
+    { scenarios: [five], runs: 2, generate: slowFollower, allows: noFaults, endings: ['all'], invariants: EXCHANGE },
+  );
 
-  step('a write survives a power loss', 'A write commits only when a quorum has it on disk.', {
-    scenarios: [fresh, five],
-    allows: noFaults,
-    endings: ['all', 'blackout'],
-    invariants: [...EXCHANGE, ...DURABILITY],
-  });
+  step(
+    'a write survives a power loss',
+    'A write commits only when a quorum has it on disk.',
+    {
+      scenarios: [fresh, five],
+      allows: noFaults,
+      endings: ['all', 'blackout'],
+      invariants: [...EXCHANGE, ...DURABILITY],
+    },
+    { ...BARE_QUORUM, allows: noFaults, endings: ['quorum'], invariants: [...EXCHANGE, ...DURABILITY] },
+  );
 
-  step('a follower that was away catches up', "A follower's history is a prefix of the leader's, without gaps.", {
-    scenarios: [fresh, five, missedWrite, compacted],
-    allows: absences,
-    endings: ['all', 'quorum', 'blackout'],
-    invariants: [...EXCHANGE, ...DURABILITY],
-  });
+  step(
+    'a follower that was away catches up',
+    "A follower's history is a prefix of the leader's, without gaps.",
+    {
+      scenarios: [fresh, five, missedWrite, compacted],
+      allows: absences,
+      endings: ['all', 'quorum', 'blackout'],
+      invariants: [...EXCHANGE, ...DURABILITY],
+    },
+    { ...BARE_QUORUM, allows: absences, endings: ['quorum'], invariants: [...EXCHANGE, ...DURABILITY] },
+  );
 
   step(
     'a follower that is ahead is truncated',
@@ -146,7 +186,16 @@ export function registerSteps(): void {
       scenarios: FAILOVER_SCENARIOS,
       allows: failovers,
       endings: ['all', 'quorum'],
-      invariants: EXCHANGE,
+      // Not `quorum-commit`, because a leader may count the ACKs of an earlier connection until step 8.
+      invariants: [...EXCHANGE, 'durable-ack'],
+    },
+    {
+      ...BARE_QUORUM,
+      // A leader that sends its outstanding proposals after NEWLEADER hides an early ACK of its own follower.
+      allows: (model, step) => step.kind === 'reorder' || failovers(model, step),
+      endings: ['blackout'],
+      invariants: ['durable-ack'],
+      ignoresOtherFailures: true,
     },
   );
 

@@ -27,6 +27,7 @@ export default defineLab({
       hints: [
         'Two servers have vouched for the write in the run. When did each have it on disk?',
         'The follower remembers each appended zxid, and acknowledges it in `onDurable`. One call can cover several, and each needs its own ACK. The leader starts a proposal with no ACKs, and adds its own in `onDurable`.',
+        "The leader's `onDurable` covers every outstanding zxid up to and including the one that it names. Its own vote may be the last that a quorum needs, so try to commit there too.",
       ],
     },
     {

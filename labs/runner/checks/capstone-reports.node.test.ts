@@ -168,6 +168,12 @@ describe("a step's report", async () => {
   });
 
   test.each([
+    [1, '!host.isQuorum(ids)', 'ids.size <= followers.size', 'but the leader has not delivered it'],
+    [2, 'zxid <= durableZxid', 'zxid < durableZxid', 'a quorum if the leader counts itself'],
+    [2, 'zxid <= durableZxid', 'zxid === durableZxid', 'a quorum if the leader counts itself'],
+    [2, 'onAck(host.id, zxid)', 'acks.get(zxid)?.add(host.id)', 'but the leader has not delivered it'],
+    [3, 'true;\n        acknowledge();', 'true;', 'on disk, but has not acknowledged it'],
+    [4, '(message.zxid);\n        durableZxid = storage.lastZxid;', '(message.zxid);', 'durable-ack, at the mistake'],
     [3, 'zxid > commonZxid', 'true', '1:3 is repeated: server 3 serves [1:1 1:2 1:3 1:3]'],
     [3, 'lastZxid < storage.snapshotZxid', 'false', '1:2 is lost: server 2 serves [1:1 1:3]'],
     [
