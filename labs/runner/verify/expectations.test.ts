@@ -177,3 +177,16 @@ test("a step's answer must pass its own step, and do harm in the next", () => {
   expect(verify(step('t1'), step('t2'), step('t3', 'progress'))).toMatch(/^it passes 2 steps/);
   expect(verify(step('t1'), step('t2', NO_HARM_YET))).toMatch(/finds no run/);
 });
+
+test.each([
+  ['2', ['passed', 'failed'], null],
+  ['1', ['passed', 'failed'], 'it gets as far as step 2, but its header says "Step: 1"'],
+  ['2', ['failed', 'not run'], 'it gets as far as step 1, but its header says "Step: 2"'],
+  ['2', ['passed', 'passed'], 'it gets as far as step 3, but its header says "Step: 2"'],
+  ['3', ['passed', 'passed'], null],
+  ['none', ['passed', 'passed'], null],
+  ['none', ['passed', 'failed'], 'it gets as far as step 2, but its header says "Step: none"'],
+] as const)('a wrong answer with "Step: %s", whose steps are %j', (step, states, problem) => {
+  const checks = states.map((state, index): CheckResult => ({ ...check(`t${index + 1}`, '', state), layer: 'step' }));
+  expect(checkExpectation({ kind: 'stopped', step }, result('failed', checks))).toBe(problem);
+});

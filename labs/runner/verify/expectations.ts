@@ -1,9 +1,11 @@
 /** The cases that verify a lab: each is a learner's file with the result that the grader must give. */
+import { stepReached } from '../grading/place.js';
 import {
   type CheckResult,
   failedCheckOf,
   firstFailure,
   type GradeResult,
+  isStep,
   suspectedGap,
   totalPoints,
 } from '../grading/result.js';
@@ -26,6 +28,8 @@ export type Expectation =
   | { readonly kind: 'slow'; readonly openGaps: readonly string[] }
   /** It passes this step of the capstone and those before it, and the next one shows what harm it does. */
   | { readonly kind: 'step'; readonly number: number }
+  /** A wrong answer of the capstone, which fails no step before this one. The last step and `none` have no check. */
+  | { readonly kind: 'stopped'; readonly step: string }
   | { readonly kind: 'full marks' }
   /** A right answer that faces only some of the slow checks. */
   | { readonly kind: 'no failure' }
@@ -51,6 +55,8 @@ export function checkExpectation(expectation: Expectation, result: GradeResult):
       return checkSlowAnswer(expectation.openGaps, result);
     case 'step':
       return checkStepAnswer(expectation.number, result);
+    case 'stopped':
+      return checkStopped(expectation.step, result);
     case 'full marks':
       return checkFullMarks(result);
     case 'no failure':
@@ -97,6 +103,12 @@ function checkStepAnswer(number: number, result: GradeResult): string | null {
   return failed.failure.subject?.includes(NO_HARM_YET)
     ? `${failed.id} finds no run that loses a write or stalls`
     : null;
+}
+
+function checkStopped(step: string, result: GradeResult): string | null {
+  const reached = stepReached(result);
+  const expected = step === 'none' ? result.checks.filter(isStep).length + 1 : Number(step);
+  return reached === expected ? null : `it gets as far as step ${reached}, but its header says "Step: ${step}"`;
 }
 
 const gapNumber = (gap: string): number => Number(gap.slice(3));

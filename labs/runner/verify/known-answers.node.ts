@@ -8,6 +8,7 @@
  *     Caught by: s2
  *     Message: it is still open
  *     Violates: no-early-expiration       (only if that check reports a safety violation)
+ *     Step: 4                             (only in the capstone)
  *
  *     @@ in ExpiryQueue.update
  *     …
@@ -39,6 +40,8 @@ export interface WrongAnswer extends Answer {
   readonly message: string;
   /** The safety invariant that this check sees violated; null if its failure does not cap the grade. */
   readonly violates: string | null;
+  /** In the capstone: the number of the first step that teaches the rule, or `none`. */
+  readonly step: string | null;
 }
 
 /** The right answer to which the patches apply. */
@@ -75,6 +78,7 @@ export function readWrongAnswers(workspace: Workspace, lab: Lab): WrongAnswer[] 
       caughtBy: field('Caught by'),
       message: field('Message'),
       violates: optionalField('Violates'),
+      step: lab.manifest.steps ? field('Step') : null,
     };
   });
 }

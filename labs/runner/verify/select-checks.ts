@@ -20,6 +20,7 @@ export function selectChecks(expectation: Expectation, depth: Depth): GradeOptio
     case 'reference':
       return {};
     case 'step':
+    case 'stopped':
       return { slowChecks: ['step'] };
     case 'full marks':
       // A teacher's run includes the student's, so one run verifies both modes.

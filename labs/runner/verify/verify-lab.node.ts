@@ -130,9 +130,15 @@ function casesOf(lab: Lab, whenRight: Expectation): VerifyCase[] {
     ...readRightAnswers(projectWorkspace, lab).map(
       ({ name, text }): VerifyCase => ({ name: `right ${name}`, text, expectation: whenRight }),
     ),
-    ...readWrongAnswers(projectWorkspace, lab).map(
-      ({ name, text, caughtBy: by, message, gap, violates }): VerifyCase => {
-        return { name: `wrong ${name}`, text, expectation: { kind: 'caught', by, message, gap, violates } };
+    ...readWrongAnswers(projectWorkspace, lab).flatMap(
+      ({ name, text, caughtBy: by, message, gap, violates, step }): VerifyCase[] => {
+        const caught: VerifyCase = {
+          name: `wrong ${name}`,
+          text,
+          expectation: { kind: 'caught', by, message, gap, violates },
+        };
+        if (step === null) return [caught];
+        return [caught, { name: `wrong ${name} in the steps`, text, expectation: { kind: 'stopped', step } }];
       },
     ),
   ];
