@@ -6,7 +6,9 @@ import type { Attempt } from '../runner/checks/attempt.js';
 import { compared, explored, simulated, unit } from '../runner/checks/checks.js';
 import { expectGuaranteesHoldInShortRun } from '../runner/checks/ensemble-checks.js';
 import { EVEN_RUNS, withEvenEnsembles } from '../runner/checks/even-ensembles.js';
-import { configurationOf, majorityOf } from '../runner/checks/quorum-kinds.js';
+import { configurationOf, majorityOf, sid } from '../runner/checks/quorum-kinds.js';
+import { SEEDS_PER_CHECK } from '../runner/checks/seeds.js';
+import { commitBacklog } from './grade-backlog.js';
 import { PROPOSALS_COMPARISON, REENTRANCY_COMPARISON, SITUATIONS } from './grade-calls.js';
 import { committed, LeaderUnderTest, MAX_COUNTER } from './grade-leader.js';
 import { LOAD_CASES, leadUnderLoad } from './grade-load.js';
@@ -77,6 +79,7 @@ unit(
     for (const counter of [5, 3]) leader.recordAck(2, counter);
     leader.recordAck(1, 5);
     attempt.equal(leader.hasQuorumAck(5), true);
+    attempt.equal(leader.proposals.ackedZxids.get(sid(2)), leader.zxidAt(5), "server 2's entry in ackedZxids");
   },
 );
 
@@ -244,14 +247,17 @@ simulated(
   (attempt) => expectGuaranteesHoldInShortRun(attempt, withEvenEnsembles(attempt.seed, 10, {})),
 );
 
+const BACKLOG_SEED = 6 * SEEDS_PER_CHECK + LOAD_CASES + 1;
+
 simulated(
   {
     gap: '17.3',
     name: 'writes and syncs complete although the pipeline never drains',
     invariant: 'A request completes as soon as it has its quorum, however many later ones are waiting.',
-    seeds: LOAD_CASES,
+    seeds: LOAD_CASES + 1,
   },
-  leadUnderLoad,
+  // The last public seed. The backlog has no random choices, so a teacher's seeds do not repeat it.
+  async (attempt) => (attempt.seed === BACKLOG_SEED ? commitBacklog(attempt) : leadUnderLoad(attempt)),
 );
 
 compared(

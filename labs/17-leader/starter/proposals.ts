@@ -109,7 +109,8 @@ export class Proposals<P extends LoggedTxn> {
 
   /**
    * Records that a server has logged a transaction. Every server logs in zxid order, but an ACK may be skipped, repeated
-   * or late. The sender may have no vote, or get one later.
+   * or late. The sender may have no vote, or get one later. The record must be in `ackedZxids`, from which a leader that
+   * is reconfigured away chooses its successor.
    *
    * @lab 17.2
    */
