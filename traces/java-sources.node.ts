@@ -1,10 +1,10 @@
 /** Finds Apache's Java source: in the reader's checkout, or in the release's sources jars, which Maven downloads. */
-import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
 import { globSync } from 'tinyglobby';
 import { PEERS_DIRECTORY } from '#tests/peers/jars.node.js';
-import { runMaven } from '#tests/peers/maven.node.js';
+import { DOWNLOAD_OPTIONS, runMaven } from '#tests/peers/maven.node.js';
 import { projectIn } from '../scripts/apache-links/checkout.node.js';
 import type { Project } from '../scripts/apache-links/projects.js';
 import { type JavaFrame, MODULES, type Module, moduleOf, sourcePath, type Versions } from './java-frame.js';
@@ -85,20 +85,28 @@ function readJar({ project, name: module }: Module, version: string, onProgress:
   const artifact = module === 'zookeeper-server' ? 'zookeeper' : module;
   const name = `${artifact}-${version}-sources.jar`;
   const file = join(SOURCES, name);
-  if (!existsSync(file)) {
-    onProgress(`Downloading ${name}`);
-    mkdirSync(SOURCES, { recursive: true });
-    const coordinates = `org.apache.${project.name.toLowerCase()}:${artifact}:${version}:jar:sources`;
-    // Without --update-snapshots, Maven would remember a missing artifact for a day.
-    const options = `--batch-mode --quiet --update-snapshots -Dartifact=${coordinates} -DoutputDirectory=.`;
-    runMaven(`${options} ${COPY_GOAL}`, 'ignore', SOURCES);
-  }
-  if (!existsSync(file)) {
-    onProgress(`Maven cannot resolve ${name}`);
+  const saved = unzipJava(file);
+  if (saved !== null) return saved;
+  onProgress(`Downloading ${name}`);
+  mkdirSync(SOURCES, { recursive: true });
+  const coordinates = `org.apache.${project.name.toLowerCase()}:${artifact}:${version}:jar:sources`;
+  runMaven(`${DOWNLOAD_OPTIONS} -Dartifact=${coordinates} -DoutputDirectory=. ${COPY_GOAL}`, 'ignore', SOURCES);
+  const isDownloaded = existsSync(file);
+  const files = unzipJava(file);
+  if (!isDownloaded) onProgress(`Maven cannot resolve ${name}`);
+  else if (files === null) onProgress(`Maven's copy of ${name} is damaged: delete it from ~/.m2/repository`);
+  return files;
+}
+
+/** Deletes a damaged file, which Maven would not replace. @returns null if the file is missing or damaged */
+function unzipJava(file: string): JavaFiles | null {
+  try {
+    const entries = unzipSync(readFileSync(file), { filter: (entry) => entry.name.endsWith('.java') });
+    return new Map(Object.entries(entries).map(([path, bytes]) => [path, decode(bytes)]));
+  } catch {
+    rmSync(file, { force: true });
     return null;
   }
-  const entries = unzipSync(readFileSync(file), { filter: (entry) => entry.name.endsWith('.java') });
-  return new Map(Object.entries(entries).map(([path, bytes]) => [path, decode(bytes)]));
 }
 
 const decode = (bytes: Uint8Array): string => strFromU8(bytes).replaceAll('\r\n', '\n');

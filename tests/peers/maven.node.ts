@@ -8,6 +8,9 @@ import { FAST_STARTUP_OPTIONS } from '#tests/peers/java.node.js';
 import { assertJdkInstalled } from '#tests/peers/jdk.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 
+/** By default, Maven remembers a missing artifact for a day, and keeps one with a wrong checksum, such as a proxy's login page. */
+export const DOWNLOAD_OPTIONS = '--batch-mode --quiet --update-snapshots --strict-checksums';
+
 export function isMavenInstalled(): boolean {
   return runMaven('--version', 'ignore');
 }
@@ -29,8 +32,7 @@ export function resolveJavaPeers(application?: Application): void {
   for (const path of [resolvedPomFile, join(directory, 'lib'), join(directory, 'oldest')]) {
     removeTree(path);
   }
-  // Without --update-snapshots, Maven would remember a missing artifact for a day.
-  if (!runMaven('--batch-mode --quiet --update-snapshots validate', 'inherit', dirname(pomFile))) {
+  if (!runMaven(`${DOWNLOAD_OPTIONS} validate`, 'inherit', dirname(pomFile))) {
     throw new Error("Maven failed; its output is above. Check the network and any proxy in Maven's settings.xml.");
   }
   copyFileSync(pomFile, resolvedPomFile);
