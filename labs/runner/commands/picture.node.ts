@@ -56,7 +56,8 @@ export const runProblemDemo = (lab: Lab, flags: PictureFlags): Promise<number> =
   runScript(lab, problemScript(lab), flags);
 
 function runScript(lab: Lab, program: string, { ascii = false }: PictureFlags): Promise<number> {
-  const args = [`--conditions=${lab.condition}`, '--import', 'tsx', program, ...(ascii ? ['--ascii'] : [])];
+  const imports = ['--import', 'tsx', '--import', './labs/runner/live/explain-failure.node.ts'];
+  const args = [`--conditions=${lab.condition}`, ...imports, program, ...(ascii ? ['--ascii'] : [])];
   const child = spawn(process.execPath, args, { cwd: projectWorkspace.root, stdio: 'inherit' });
   const onTimeout = (): void => {
     process.stderr.write(`\nThe demo timed out after ${DEMO_TIMEOUT_MS / 1000} s and was stopped.\n`);

@@ -106,9 +106,11 @@ export class RealEnsemble implements AsyncDisposable {
    * @returns the result, which the diagram shows if it is a string
    */
   async request<T>(id: number, description: string, run: (client: ZooKeeper) => Promise<T>): Promise<T> {
-    const client =
-      this.clients.get(id) ?? (await connect(QUIET_WORLD, `127.0.0.1:${this.cluster.member(id).clientPort}`));
+    const address = `127.0.0.1:${this.cluster.member(id).clientPort}`;
+    // A server may take longer to restart than a session lasts.
+    const client = this.clients.get(id) ?? (await connect(QUIET_WORLD, address, { renewSession: true }));
     this.clients.set(id, client);
+    await client.until('connected');
     this.diagram.event(this.nameOf(id), `receives: ${description}`);
     const result = await run(client);
     this.diagram.event(this.nameOf(id), `replies${typeof result === 'string' ? `: ${result}` : ''}`);
