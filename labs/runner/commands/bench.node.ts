@@ -12,7 +12,7 @@ import { unwrittenGaps } from '../grading/unwritten.js';
 import { hasSlowStarter } from '../manifest.js';
 import { ensureDir, type Lab, LabError, PROGRESS_DIR, projectWorkspace, readText } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
-import { displayPath, ensureLearnerFile, requireUtf8 } from '../workspace/learner-file.node.js';
+import { displayPath, ensureLearnerFile } from '../workspace/learner-file.node.js';
 
 export interface BenchFlags {
   readonly vs?: 'apache' | 'none';
@@ -37,7 +37,6 @@ export async function bench(lab: Lab, flags: BenchFlags): Promise<void> {
   const missing = findMissingPrerequisite('apache');
   if (flags.vs === 'apache' && missing !== null) throw new LabError(missing);
   ensureLearnerFile(projectWorkspace, lab);
-  requireUtf8(projectWorkspace, lab);
   const unwritten = unwrittenGaps(readText(projectWorkspace.learnerFile(lab)));
   if (unwritten.length > 0)
     throw new LabError(`Not written yet: ${unwritten.join(', ')}. The benchmark needs all gaps filled.`);

@@ -16,7 +16,7 @@ import { unwrittenGaps } from '../grading/unwritten.js';
 import { type Lab, LabError, projectWorkspace, readText } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { type Theme, wrap } from '../report/theme.js';
-import { requireUtf8 } from '../workspace/learner-file.node.js';
+import { requireLoadable } from '../workspace/learner-file.node.js';
 import { isCurrentFilePassing, readProgress } from '../workspace/progress.node.js';
 import { runNode } from './run-node.node.js';
 import { explainNoServer } from './serve.node.js';
@@ -72,7 +72,7 @@ function selectLabs(labs: readonly Lab[], flags: FinaleFlags): { selected: reado
     const path = projectWorkspace.learnerFile(lab);
     return existsSync(path) && unwrittenGaps(readText(path)).length === 0;
   });
-  for (const lab of written) requireUtf8(projectWorkspace, lab);
+  for (const lab of written) requireLoadable(projectWorkspace, lab);
   const missing = wanted.find((lab) => !written.includes(lab));
   if (missing !== undefined) {
     const number = Number(missing.number);

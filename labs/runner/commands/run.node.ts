@@ -10,7 +10,7 @@ import { AFTER_FIRST_LAB } from '../report/suggestions.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import type { Theme } from '../report/theme.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
-import { displayPath, ensureLearnerFile, hasNewStarter, requireUtf8 } from '../workspace/learner-file.node.js';
+import { displayPath, ensureLearnerFile, hasNewStarter, requireLoadable } from '../workspace/learner-file.node.js';
 import { currentStep, isOnFirstStep, recordResult, versionsOf } from '../workspace/progress.node.js';
 import { hasDemo, hasProblemDemo, runDemo, runProblemDemo } from './picture.node.js';
 import { type ReportFlags, ReportPrinter } from './report-printer.node.js';
@@ -70,7 +70,7 @@ export async function gradeStarted(labs: readonly Lab[]): Promise<boolean> {
 /** @throws {LabError} if the other lab has unfilled gaps, whose failures would be blamed on this lab */
 function requireImplemented(other: Lab): void {
   const text = readTextOrEmpty(projectWorkspace.learnerFile(other));
-  if (text !== '') requireUtf8(projectWorkspace, other);
+  if (text !== '') requireLoadable(projectWorkspace, other);
   if (text !== '' && unwrittenGaps(text).length === 0) return;
   const number = Number(other.number);
   throw new LabError(`Cannot include lab ${number} until all its gaps are filled: npm run lab ${number}`);

@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { isWindows } from '#tests/harness/platform.node.js';
 import { type Lab, readText, Workspace } from '../project.node.js';
 import { ensureLearnerFile, hasNewStarter, isStarter, reset, update } from './learner-file.node.js';
 import { isCurrentFilePassing, saveProgress } from './progress.node.js';
@@ -48,6 +49,36 @@ test('a misnamed file is reported', () => {
   writeFileSync(workspace.labFile(lab, 'X.ts'), 'mine');
   expect(() => ensureLearnerFile(workspace, lab)).toThrow('Found labs/11-x/X.ts, but this lab reads labs/11-x/x.ts');
   expect(existsSync(workspace.learnerFile(lab))).toBe(false);
+});
+
+test.each(['._lab.ts', '.x.ts.swp', '#x.ts#', 'x.ts~', '.DS_Store', 'flycheck_x.ts', 'grade.test.js'])(
+  '%s is not taken for a misnamed file',
+  (name) => {
+    writeFileSync(workspace.labFile(lab, name), '');
+    expect(ensureLearnerFile(workspace, lab)).toBe(true);
+  },
+);
+
+test.skipIf(isWindows).each(['answer.ts', 'missing.ts'])('a link to %s is named as the cause', (name) => {
+  writeFileSync(workspace.path('answer.ts'), 'mine');
+  symlinkSync(workspace.path(name), workspace.learnerFile(lab));
+  expect(() => ensureLearnerFile(workspace, lab)).toThrow('labs/11-x/x.ts is reached through a symbolic link');
+});
+
+test.each([
+  ['x.ts.txt', 'mine', 'Found labs/11-x/x.ts.txt'],
+  ['x.ts', Buffer.from('mine', 'utf16le'), 'is encoded as UTF-16'],
+  ['x.ts/x.ts', 'mine', 'is not a file'],
+])('%s is explained', (name, contents, message) => {
+  mkdirSync(dirname(workspace.labFile(lab, name)), { recursive: true });
+  writeFileSync(workspace.labFile(lab, name), contents);
+  expect(() => ensureLearnerFile(workspace, lab)).toThrow(message);
+});
+
+test('a package.json in the folder is named as the cause', () => {
+  write('mine');
+  writeFileSync(workspace.labFile(lab, 'package.json'), '{}');
+  expect(() => ensureLearnerFile(workspace, lab)).toThrow('The package.json beside labs/11-x/x.ts');
 });
 
 test('every reset keeps a separate backup', () => {

@@ -1,7 +1,7 @@
 /** Creates and resets the learner's file, and merges starter updates into it. */
 
-import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { extname, relative } from 'node:path';
+import { copyFileSync, existsSync, lstatSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { diff3Merge } from 'node-diff3';
 import { removeTree } from '#runtime/node/file-tree.node.js';
@@ -16,13 +16,13 @@ export const displayPath = (workspace: Workspace, path: string): string =>
 /**
  * Creates the learner's file from the starter, unless it already exists.
  * @returns whether it was created
- * @throws {LabError} if the directory holds a misnamed file, which would never be graded, or the learner's file is
- * UTF-16
+ * @throws {LabError} if the directory holds a misnamed file, which would never be graded, or the learner's file cannot
+ * be loaded
  */
 export function ensureLearnerFile(workspace: Workspace, lab: Lab): boolean {
   const path = workspace.learnerFile(lab);
-  if (existsSync(path)) {
-    requireUtf8(workspace, lab);
+  if (lstatSync(path, { throwIfNoEntry: false })) {
+    requireLoadable(workspace, lab);
     // A new clone of the learner's repository has their file, but nothing that git ignores.
     if (readMergeBase(workspace, lab) === null) saveMergeBase(workspace, lab, committedStarter(workspace, lab));
     if (!existsSync(workspace.labFile(lab, 'tsconfig.json'))) writeEditorConfig(workspace, lab);
@@ -39,11 +39,26 @@ export function ensureLearnerFile(workspace: Workspace, lab: Lab): boolean {
   return true;
 }
 
-/** @throws {LabError} the learner's file is UTF-16, which Node cannot load */
-export function requireUtf8(workspace: Workspace, lab: Lab): void {
+/** @throws {LabError} if Node.js cannot load the learner's file, for a reason that its own error would not tell */
+export function requireLoadable(workspace: Workspace, lab: Lab): void {
   const path = workspace.learnerFile(lab);
-  if (!getBOMEncoding(readFileSync(path))?.startsWith('utf-16')) return;
-  throw new LabError(`${displayPath(workspace, path)} is encoded as UTF-16. Save it as UTF-8 and try again.`);
+  const shown = displayPath(workspace, path);
+  const folder = dirname(path);
+  // The `#` imports of a file are those of the package.json nearest to its real path.
+  if ([folder, path].some((each) => lstatSync(each).isSymbolicLink())) {
+    throw new LabError(
+      `${shown} is reached through a symbolic link, so its imports cannot be found.\n` +
+        'Move the file itself here. To keep it in another repository too, put the link there.',
+    );
+  }
+  if (existsSync(join(folder, 'package.json'))) {
+    throw new LabError(`The package.json beside ${shown} hides the project's, which the imports need. Delete it.`);
+  }
+  if (!lstatSync(path).isFile()) throw new LabError(`${shown} is not a file. Move it away, and try again.`);
+  const bytes = readFileSync(path);
+  if (getBOMEncoding(bytes)?.startsWith('utf-16') || bytes.subarray(0, 2).includes(0)) {
+    throw new LabError(`${shown} is encoded as UTF-16. Save it as UTF-8 and try again.`);
+  }
 }
 
 /** Restores the starter. @returns the path of the backup; null if there was no file */
@@ -114,7 +129,9 @@ function installStarter(workspace: Workspace, lab: Lab): void {
 /** Makes editors resolve the chapter's specifier to the learner's file. It is written only once that file exists. */
 function writeEditorConfig(workspace: Workspace, lab: Lab): void {
   const { condition } = lab;
-  const config = { extends: '../tsconfig.json', compilerOptions: { customConditions: [condition] }, include: ['*.ts'] };
+  // With the starter, an editor can still suggest a name after it has removed the unused import.
+  const include = ['*.ts', 'starter'];
+  const config = { extends: '../tsconfig.json', compilerOptions: { customConditions: [condition] }, include };
   writeFileSync(workspace.labFile(lab, 'tsconfig.json'), `${JSON.stringify(config, null, 2)}\n`);
 }
 
@@ -128,13 +145,16 @@ function createBackup(workspace: Workspace, path: string): string {
   }
 }
 
-const LAB_FILE = /^(?:lab|grade[\w.-]*)\.ts$/;
+/** The lab's own files, and what editors and macOS leave, such as `.#a.ts` and `._a.ts`. */
+const NOT_AN_ANSWER = /^(?:lab\.ts$|grade[\w.-]*\.[jt]s$|\.|flycheck_)/;
+/** Notepad appends `.txt`. */
+const SOURCE_FILE = /\.[cm]?[jt]sx?(?:\.txt)?$/i;
 
 /** Finds a source file that is not part of the lab, which is probably the learner's file under a wrong name. */
 function findStrayFile(workspace: Workspace, lab: Lab): string | null {
   const names = readdirSync(workspace.labFile(lab, '.'), { withFileTypes: true });
-  const stray = names.find(
-    (entry) => entry.isFile() && /^\.[cm]?[jt]sx?$/.test(extname(entry.name)) && !LAB_FILE.test(entry.name),
+  return (
+    names.find((entry) => entry.isFile() && SOURCE_FILE.test(entry.name) && !NOT_AN_ANSWER.test(entry.name))?.name ??
+    null
   );
-  return stray?.name ?? null;
 }
