@@ -1,6 +1,7 @@
 /** Tests the editor's types and layout in a browser. lab-types.test.ts compares its verdicts with the command line's. */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
+import { LAB_LIBRARY } from '../../labs/runner/grading/import-rule.js';
 import { findLab, loadLabs, projectWorkspace, readText } from '../../labs/runner/project.node.js';
 import { accessibilityProblems, describeSite } from './browser.js';
 
@@ -42,6 +43,16 @@ describeSite("the types in a lab's editor", (site) => {
       await page.keyboard.type('wrong.toFi');
       await page.locator('.cm-completionInfo', { hasText: 'fixed-point' }).waitFor();
       expect(await page.getByRole('option').allTextContents()).toEqual(['toFixed']);
+    });
+  });
+
+  test('a use of process is refused, and every module of the lab library loads', async () => {
+    await site.visit(EDITOR, {}, async (page) => {
+      await enterCode(page, `${reference}process.exit();\n`);
+      expect(await page.locator('.cm-lintRange-error').textContent()).toBe('process');
+      expect(await runChecks(page)).toBe('Your file reaches outside the lab.');
+      await enterCode(page, LAB_LIBRARY.map((module) => `import '${module}';\n`).join('') + reference);
+      expect(await runChecks(page)).toMatch(/^All \d+ checks pass\.$/);
     });
   });
 

@@ -37,6 +37,7 @@ describe('the verdict is that of the command line', () => {
     ['a global of browsers', '11', append('postMessage(1);'), 'Cannot find name'],
     ['an import without its extension', '11', append("import '#runtime/fifo';"), 'forbidden import'],
     ['an unused import of Node.js', '11', append("import type { Stats } from 'node:fs';"), 'forbidden import'],
+    ['a use of process', '11', append('process.exit();'), 'reaches outside the lab: process'],
     ['a missing name', '11', append("import { x } from '#runtime/fifo.js';"), 'no exported member'],
     ['an empty file', '11', () => '', 'is missing exports'],
     ['an export that a chapter needs', '11', rename('export class', 'class'), 'is missing exports'],

@@ -17,7 +17,7 @@ test.each([
   ['node:fs', false],
 ])('lab 15 may import %s: %s', (specifier, isAllowed) => {
   const text = `import '${specifier}';\n`;
-  expect(new TypeRules(ts).checkImports({ root: '', learnerFile: '', text, reference }) === null).toBe(isAllowed);
+  expect(new TypeRules(ts).checkUsages({ root: '', learnerFile: '', text, reference }) === null).toBe(isAllowed);
 });
 
 test('labs/README.md lists the lab library', () => {

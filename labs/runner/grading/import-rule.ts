@@ -4,7 +4,10 @@
  */
 import { importedModules, moduleOf } from '../modules.js';
 
-/** Adding a module is a promise to keep its exports. labs/README.md has the same list. */
+/**
+ * Adding a module is a promise to keep its exports. labs/README.md has the same list. It includes the modules that an
+ * editor suggests for a name which a starter imports from elsewhere.
+ */
 export const LAB_LIBRARY: readonly string[] = [
   '#00-introduction/invariant.js',
   '#00-introduction/world.js',
@@ -12,10 +15,14 @@ export const LAB_LIBRARY: readonly string[] = [
   '#06-network-protocol/error-codes.js',
   '#06-network-protocol/ids.js',
   '#06-network-protocol/transactions/txn.js',
+  '#10-client-cnxn/requests/expected-errors.js',
   '#14-leader-election/servers/server-id.js',
+  '#29-zab/quorum-packets.js',
   '#runtime/deferred.js',
   '#runtime/fifo.js',
+  '#runtime/network-error.js',
   'node:buffer',
+  'buffer',
 ];
 
 const RULE = '// @lab-imports: only the modules that this starter imports, and the lab library (see labs/README.md).\n';

@@ -3,6 +3,7 @@
  * the compiler and the files, because one reads them from disk and the other downloads them.
  */
 import type TS from 'typescript';
+import { findUsages, type Usage } from './file-usages.js';
 import { LAB_LIBRARY } from './import-rule.js';
 import type { BlockingError } from './result.js';
 
@@ -48,6 +49,9 @@ export interface Span {
 }
 
 const DOES_NOT_COMPILE = 'Your file does not compile';
+const REFERENCE_ADVICE = 'That is the reference solution. To pass the lab, write the code yourself.';
+const OUTSIDE_ADVICE = "No lab needs that, and a teacher's grader refuses it. To print, use console.log.";
+const MAX_REFUSED = 10;
 
 /** The files that can count as importers, relative to the project's directory. Tests do not. */
 export const PROJECT_SOURCES = '{chapters,simulator,tests}/**/!(*.test|*.d).ts';
@@ -82,7 +86,7 @@ export class TypeRules {
    */
   check(files: CheckedFiles, compile: () => TS.Program): TypeViolation | null {
     const { root, learnerFile, starterFile, importers, text } = files;
-    const rejected = this.checkImports(files);
+    const rejected = this.checkUsages(files);
     if (rejected !== null) return rejected;
     // Report syntax errors quickly, without loading any imports.
     const { diagnostics = [] } = this.ts.transpileModule(text, { fileName: learnerFile, reportDiagnostics: true });
@@ -98,23 +102,29 @@ export class TypeRules {
     return this.toViolation('Your file compiles, but its exports do not match how they are used', importerErrors, root);
   }
 
-  /** Applies import-rule.ts. The starter has the reference's imports. */
-  checkImports(files: Pick<CheckedFiles, 'root' | 'learnerFile' | 'text' | 'reference'>): TypeViolation | null {
+  /** Applies import-rule.ts and file-usages.ts. The starter has the reference's imports. */
+  checkUsages(files: Pick<CheckedFiles, 'root' | 'learnerFile' | 'text' | 'reference'>): TypeViolation | null {
     const { root, learnerFile, text, reference } = files;
-    const allowed = [...this.importsOf(reference).keys(), ...LAB_LIBRARY];
-    const rejected = [...this.importsOf(text)].filter(([name]) => !allowed.includes(name));
-    if (rejected.length === 0) return null;
-    const problems = rejected.map(([name, start]): TypeProblem => {
-      const advice = name.includes('chapters/')
-        ? 'That is the reference solution. To pass the lab, write the code yourself.'
-        : ['Import only what the starter imports, or one of these:', ...LAB_LIBRARY.map((each) => `  ${each}`)].join(
-            '\n',
-          );
-      const span = spanOf(root, { fileName: learnerFile, text }, start, `'${name}'`.length);
-      return { message: `It imports '${name}'.\n${advice}`, span };
-    });
-    const title = 'Your file has a forbidden import';
-    return { why: 'refused', title, summary: `${title}: ${rejected.map(([name]) => name).join(', ')}`, problems };
+    const starterImports = findUsages(this.ts, reference).imports.map(({ name }) => name);
+    const allowed = [...new Set([...starterImports, ...LAB_LIBRARY])];
+    const { imports, forbidden } = findUsages(this.ts, text);
+    const refuse = (title: string, usages: readonly Usage[], explain: (name: string) => string): TypeViolation => {
+      const distinct = usages.filter(({ name }, index) => usages.findIndex((each) => each.name === name) === index);
+      const problems = distinct.slice(0, MAX_REFUSED).map(({ name, start, length }) => {
+        const span = spanOf(root, { fileName: learnerFile, text }, start, length);
+        return { message: explain(name), span };
+      });
+      return { why: 'refused', title, summary: `${title}: ${distinct.map(({ name }) => name).join(', ')}`, problems };
+    };
+    const rejected = imports.filter(({ name }) => !allowed.includes(name));
+    if (rejected.length > 0) {
+      const advice = ["Import it from one of the starter's modules or the lab library:", ...allowed].join('\n  ');
+      return refuse('Your file has a forbidden import', rejected, (name) => {
+        return `It imports '${name}'.\n${name.includes('chapters/') ? REFERENCE_ADVICE : advice}`;
+      });
+    }
+    if (forbidden.length === 0) return null;
+    return refuse('Your file reaches outside the lab', forbidden, (name) => `It uses ${name}.\n${OUTSIDE_ADVICE}`);
   }
 
   toProblem({ file, start = 0, length = 1, messageText, code }: TS.Diagnostic, root: string): TypeProblem {
@@ -126,12 +136,6 @@ export class TypeRules {
     const problems = diagnostics.map((diagnostic) => this.toProblem(diagnostic, root));
     const message = this.ts.flattenDiagnosticMessageText(diagnostics[0]?.messageText, ' ');
     return { why: 'types', title, summary: `${title}: line ${problems[0]?.span?.line ?? 1}: ${message}`, problems };
-  }
-
-  /** Each imported specifier, with the offset of its opening quote. */
-  private importsOf(text: string): Map<string, number> {
-    const { importedFiles } = this.ts.preProcessFile(text, true, true);
-    return new Map(importedFiles.map(({ fileName, pos }) => [fileName, pos]));
   }
 
   /** The names of a file's exports, excluding types. */

@@ -45,8 +45,16 @@ export function checkTypes(workspace: Workspace, lab: Lab, conditions: readonly 
   return violation && toBlockingError(violation);
 }
 
-export const hasForbiddenImport = (workspace: Workspace, lab: Lab, text: string): boolean =>
-  rules.checkImports(withText(workspace, lab, text)) !== null;
+export const isRefused = (workspace: Workspace, lab: Lab, text: string): boolean =>
+  rules.checkUsages(withText(workspace, lab, text)) !== null;
+
+/** @param fileName of the result. A stack frame in it has that name, and a position in the source. */
+export function compileWithSourceMap(source: string, fileName: string): string {
+  const compilerOptions = { target: ts.ScriptTarget.ES2024, verbatimModuleSyntax: true, sourceMap: true };
+  const { outputText, sourceMapText = '' } = ts.transpileModule(source, { compilerOptions });
+  const map = JSON.stringify({ ...JSON.parse(sourceMapText), sources: [fileName] });
+  return `${outputText}\n//# ${'sourceMappingURL'}=data:application/json;base64,${Buffer.from(map).toString('base64')}\n`;
+}
 
 export const compilerOptionsOf = (workspace: Workspace): TS.CompilerOptions =>
   rules.compilerOptions(workspace.root, ts.sys);
@@ -79,8 +87,7 @@ function findImporters(workspace: Workspace, lab: Lab): string[] {
 }
 
 function toBlockingError({ why, title, summary, problems }: TypeViolation): BlockingError {
-  const details = why === 'refused' ? problems.flatMap(({ message }) => message.split('\n')) : formatProblems(problems);
-  return { layer: 'types', why, title, details, summary };
+  return { layer: 'types', why, title, details: formatProblems(problems), summary };
 }
 
 function formatProblems(problems: readonly TypeProblem[]): string[] {

@@ -5,7 +5,7 @@
  */
 import ts from 'typescript';
 import { diagnosticsOf } from '../grading/type-rules.js';
-import { compilerOptionsOf, createCachingHost, hasForbiddenImport } from '../grading/types-layer.node.js';
+import { compilerOptionsOf, createCachingHost, isRefused } from '../grading/types-layer.node.js';
 import { type Lab, readText, type Workspace } from '../project.node.js';
 
 /** @returns the answers that are certain to pass `checkTypes`; the others may pass or fail */
@@ -28,7 +28,7 @@ export function dropInAnswers(workspace: Workspace, lab: Lab, answers: readonly 
 
   const expected = publicDeclarations(program, referencePath);
   const isDropIn = ([path, text]: [string, string]): boolean =>
-    !hasForbiddenImport(workspace, lab, text) &&
+    !isRefused(workspace, lab, text) &&
     diagnosticsOf(program, path).length === 0 &&
     publicDeclarations(program, path) === expected;
   return new Set([...answerTexts].filter(isDropIn).map(([, text]) => text));

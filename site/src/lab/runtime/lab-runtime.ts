@@ -100,7 +100,7 @@ export class LabRuntime {
     const { lab, source } = this.submission;
     this.compiled ??= transpile(source);
     return this.loader.evaluate(learnerPathOf(lab), this.compiled, (specifier) => {
-      if (specifier === 'node:buffer') return this.loader.require(ENTRY_POINTS.buffer);
+      if (specifier === 'node:buffer' || specifier === 'buffer') return this.loader.require(ENTRY_POINTS.buffer);
       const module = moduleOf(specifier);
       const path = module && sourcePathOf(module).replace(/\.ts$/, '.js');
       if (path !== null && this.loader.has(path)) return this.loader.require(path);

@@ -60,7 +60,7 @@ export class LabLanguageService implements TypeQueries {
   diagnose(text: string): readonly TypeProblem[] {
     const { root, learnerFile } = this.files;
     return (
-      rules.checkImports({ ...this.files, text })?.problems ??
+      rules.checkUsages({ ...this.files, text })?.problems ??
       diagnosticsOf(this.programWith(text), learnerFile).map((diagnostic) => rules.toProblem(diagnostic, root))
     );
   }
