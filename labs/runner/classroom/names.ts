@@ -15,7 +15,7 @@ export interface LmsStudent {
 const MOODLE = /^(?<prefix>(?<name>.*?)(?:_(?<id>\d+))?_assignsubmission_[a-z]+)(?:_|$)/;
 /** After the student comes the ID of the attachment and its name, or `text.html` or `link.html`. */
 const CANVAS_FILE = String.raw`(?:_\d+(?=_.)|(?=_(?:text|link)\.html$))`;
-const CANVAS = new RegExp(String.raw`^(?<prefix>(?<name>.*?)(?<late>_LATE|_late)?_(?<id>\d+)${CANVAS_FILE})`);
+const CANVAS = new RegExp(String.raw`^(?<prefix>(?<name>.*?)(?<late>_LATE|_late)?_(?<id>[1-9]\d*)${CANVAS_FILE})`);
 const CANVAS_ANONYMOUS = new RegExp(`^(?<prefix>(?<late>LATE_)?(?<name>anon)_(?<id>[A-Za-z0-9]+)${CANVAS_FILE})`);
 
 export function parseLmsName(fileName: string): LmsStudent | null {

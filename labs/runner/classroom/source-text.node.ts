@@ -1,8 +1,12 @@
 /** Turns the bytes that a student handed in into source code. */
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 
-/** With LF line endings and no byte order mark. */
+/**
+ * With LF line endings and no byte order mark.
+ * @throws {Error} if the bytes are not text in a known encoding
+ */
 export function decodeSource(bytes: Uint8Array): string {
+  if (bytes.subarray(0, 2).includes(0)) throw new Error('it is binary, or UTF-16 without a byte order mark');
   return legacyHookDecode(bytes).replaceAll('\r\n', '\n');
 }
 

@@ -15,6 +15,8 @@ export interface Upload {
   /** For the `student` column. */
   readonly label: string;
   readonly lms: LmsStudent | null;
+  /** For the teacher, if the entry may belong to the same student as others that have their own rows. */
+  readonly doubt?: string;
 }
 
 /** The archive of a whole class is held in memory. */
@@ -46,7 +48,29 @@ export async function findStudents(
     const key = upload.lms === null ? upload.label : keyOf(upload.lms);
     students.set(key, [...(students.get(key) ?? []), upload]);
   }
-  return [...students.values()];
+  const names = new Set([...students.values()].map(([first]) => (first?.lms?.name ?? first?.label)?.toLowerCase()));
+  return [...students.values()].flatMap((uploads) =>
+    isOneStudent(labs, uploads, names.size) ? [uploads] : split(uploads),
+  );
+}
+
+/**
+ * `lab_11_7001_ada.ts` looks like a file from Canvas, and `lab11-expiry-queue (7).ts` like a copy by "lab11". What comes
+ * first in a name is taken for a student only if the class has at least as many names as that student has versions.
+ */
+function isOneStudent(labs: readonly Lab[], uploads: readonly Upload[], nameCount: number): boolean {
+  if (uploads.some(({ lms }) => lms?.lms === 'moodle' || lms?.isLate)) return true;
+  const stems = new Set(uploads.map(({ entry }) => stemOf(entry.name)));
+  const byLab = Map.groupBy(stems, (stem) => labs.find(({ manifest }) => prefixBefore(stem, manifest.file) !== null));
+  return [...byLab.values()].every((versions) => versions.length <= nameCount);
+}
+
+function split(uploads: readonly Upload[]): Upload[][] {
+  const listed = uploads.slice(0, 3).map(({ entry }) => entry.name);
+  const doubt =
+    `The names of ${uploads.length} files, such as ${listed.join(', ')}, do not tell whether one student or several ` +
+    "handed them in, so each has its own row. If some are one student's, move those into a directory, and grade again.";
+  return uploads.map(({ entry }) => [{ entry, label: stemOf(entry.name), lms: null, doubt }]);
 }
 
 const keyOf = ({ name, id }: LmsStudent): string => `${name}/${id}`;

@@ -69,6 +69,15 @@ test('submissions may be directories, archives or single files', async () => {
   ]);
 });
 
+test.each([false, true])(
+  'UTF-16 without a byte order mark is named as the cause (big-endian: %s)',
+  async (isSwapped) => {
+    const bytes = Buffer.from(ANSWER, 'utf16le');
+    write({ 'alice/expiry-queue.ts': isSwapped ? bytes.swap16() : bytes });
+    expect((await find())[0]).toContain('missing: it is binary, or UTF-16 without a byte order mark');
+  },
+);
+
 test('a submission that cannot be graded is listed with the reason', async () => {
   write({
     'alice/notes.txt': '',
@@ -143,6 +152,20 @@ test('names that only resemble a copy or a download never join two students', as
   const dirs = ['cs_2024_01_carol', 'cs_2024_02_dave'];
   for (const name of [...files, ...dirs.map((each) => `${each}/expiry-queue.ts`)]) write({ [name]: ANSWER });
   expect((await find()).map(([student]) => student)).toEqual([...dirs, ...files.map((name) => name.slice(0, -3))]);
+});
+
+test.each([
+  ['lab_0_7001_ada.ts', 'lab_0_7002_bo.ts'],
+  ['lab_11_7001_ada.ts', 'lab_11_7002_bo.ts'],
+  ['lab_11_7001_expiry-queue.ts', 'lab_11_7002_expiry-queue.ts', 'Lab_11_7003_expiry-queue.ts'],
+  ['sec_1_7001_ada.ts', 'sec_1_7002_bo.ts', 'sec_2_7003_cy.zip', 'sec_2_7004_di.pdf'],
+  ['lab11-expiry-queue.ts', 'lab11-expiry-queue (1).ts', 'lab11-expiry-queue (2).ts', 'zoe.ts'],
+])('%s, %s and the like get a row each', async (...names) => {
+  for (const name of names) write({ [name]: ANSWER });
+  const submissions = await findSubmissions(labs, dir, LAB);
+  expect(new Set(submissions.map(({ student }) => student)).size).toBe(names.length);
+  const isAmbiguous = !names[0].startsWith('lab_0');
+  expect(submissions.some(({ doubt }) => doubt?.includes('move those into a directory'))).toBe(isAmbiguous);
 });
 
 describe('a whole project', () => {

@@ -17,6 +17,8 @@ export type Submission = FoundSubmission | MissingSubmission;
 interface SubmissionBase {
   readonly student: string;
   readonly lms: LmsStudent | null;
+  /** As in `Upload`. */
+  readonly doubt: string | null;
   /** Files that will not be graded. */
   readonly passedOver: readonly PassedOver[];
 }
@@ -88,7 +90,7 @@ async function submissionsOf(
   return wanted.map((lab) => {
     const [first, ...rest] = rank(files.sources.filter(mayBelongTo(lab)), lab);
     if (first === undefined) return missingSubmission(uploads, lab, files);
-    const { label, lms } = uploadOf(uploads, first.path);
+    const { label, lms, doubt = null } = uploadOf(uploads, first.path);
     const candidates = [first];
     const passedOver = files.unreadable.filter(mayBelongTo(lab)).map(toPassedOver);
     for (const file of rest) {
@@ -97,7 +99,7 @@ async function submissionsOf(
       else if (candidates.length < MAX_CANDIDATES) candidates.push(file);
       else passedOver.push({ file: file.path, reason: `not graded: more than ${MAX_CANDIDATES} candidates` });
     }
-    return { student: label, lms, lab, candidates, passedOver };
+    return { student: label, lms, doubt, lab, candidates, passedOver };
   });
 }
 
@@ -133,7 +135,7 @@ function rank(files: readonly SourceFile[], { folder, manifest }: Lab): SourceFi
 }
 
 function missingSubmission(uploads: readonly Upload[], lab: Lab | null, files: StudentFiles): MissingSubmission {
-  const { entry, label, lms } = uploads[0] as Upload;
+  const { entry, label, lms, doubt = null } = uploads[0] as Upload;
   const unreadable = files.unreadable.filter(mayBelongTo(lab));
   const unknown = files.sources.filter(mayBelongTo(lab));
   const state = unreadable[0]?.error instanceof LimitError ? 'refused' : 'missing';
@@ -141,6 +143,7 @@ function missingSubmission(uploads: readonly Upload[], lab: Lab | null, files: S
     // Without an answer, nothing confirms that a plain file is named after a student.
     student: lms === null && state === 'missing' ? entry.name : label,
     lms,
+    doubt,
     lab,
     candidates: null,
     state,
