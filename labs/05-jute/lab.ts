@@ -8,6 +8,7 @@ export default defineLab({
   after: ['04'],
   points: 31,
   dataDirectories: ['05-jute/zookeeper', '05-jute/records'],
+  generatesCode: true,
   gaps: [
     {
       id: '05.1',

@@ -474,7 +474,7 @@ test('an unsafe answer earns half of the points, unless the teacher turns the ca
   await run(['autograder', '0', '--uncapped', '--out', folder]);
   expect(readFileSync(join(folder, 'github/.github/workflows/lab-00.yml'), 'utf8')).toContain('--all --uncapped');
   const script = unzipSync(readFileSync(join(folder, 'gradescope-lab-00.zip'))).run_autograder as Uint8Array;
-  expect(strFromU8(script)).toMatch(/lab -- gradescope .* --uncapped$/m);
+  expect(strFromU8(script)).toMatch(/ gradescope .* --uncapped$/m);
   await run(['gradescope', '0', join(folder, 'alice'), join(folder, 'results.json'), '--uncapped']);
   const { score, output } = JSON.parse(readFileSync(join(folder, 'results.json'), 'utf8')) as {
     score: number;
@@ -507,7 +507,7 @@ test("the capstone's first step ends on three real servers, and the second shows
   // A slip does not send the learner back to step 1, nor start its demo again.
   writeFileSync(workspace.learnerFile(capstone), answers[0]?.text.replace('host.serve();', '') ?? '');
   const regressed = unwrapped((await run(['capstone'])).out);
-  expect(regressed).toMatch(/Read labs\/33-outlook\/steps\/02-.* Step 1 passed before.*\(t1\).*hint 1 of 2 for step 2/);
+  expect(regressed).toMatch(/Read labs\/33-outlook\/steps\/02-.* Step 1 passed before.*\(t1\).*hint 1 of 3 for step 2/);
   expect((await run(['capstone', 'hint'])).out).toContain('Step 2  Power loss');
   writeFileSync(workspace.learnerFile(capstone), answers[0]?.text ?? '');
   const repeated = (await run(['capstone'])).out;

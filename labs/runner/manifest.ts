@@ -27,6 +27,8 @@ export interface LabManifest {
   readonly simulations?: readonly string[];
   /** Directories below chapters/ whose files the checks read. */
   readonly dataDirectories?: readonly string[];
+  /** Whether the checks evaluate source text that the file generates. */
+  readonly generatesCode?: boolean;
   /** Other modules that are replaced while the learner's file runs: a specifier, and a path below chapters/. */
   readonly substitutes?: Readonly<Record<string, string>>;
 }

@@ -74,7 +74,9 @@ export const projectWorkspace = new Workspace(projectRoot);
 
 /** Loads all labs, sorted by number. */
 export async function loadLabs(root = projectRoot): Promise<Lab[]> {
-  const folders = readdirSync(join(root, 'labs')).filter((name) => existsSync(join(root, 'labs', name, 'lab.ts')));
+  // Not a copy of a lab's folder, such as `11-session-buckets copy`.
+  const isLab = (name: string): boolean => /^[\da-z-]+$/.test(name) && existsSync(join(root, 'labs', name, 'lab.ts'));
+  const folders = readdirSync(join(root, 'labs')).filter(isLab);
   return Promise.all(folders.sort().map((folder) => loadLab(root, folder)));
 }
 
@@ -131,6 +133,13 @@ export const PROGRESS_DIR = '.progress';
 export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspace & Disposable {
   // Stack traces name real paths, and the temporary directory of macOS is behind a symbolic link.
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'zoowalk-lab-')));
+  const remove = (): void => {
+    process.off('exit', remove);
+    // On Windows, a directory cannot be removed until the killed processes that ran in it are gone.
+    removeTree(root, 10);
+  };
+  // `process.exit` skips disposal.
+  process.on('exit', remove);
   const source = new Workspace(from);
   const learnerFiles = new Set(labs.map((lab) => source.learnerFile(lab)));
   for (const name of COPIED_PATHS) {
@@ -138,16 +147,14 @@ export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspa
   }
   for (const name of LINKED_PATHS.filter((path) => existsSync(join(from, path)))) {
     try {
-      symlinkSync(join(from, name), join(root, name), 'junction');
+      // A confined process may not follow a link to another link.
+      symlinkSync(realpathSync(join(from, name)), join(root, name), 'junction');
     } catch {
       // On Windows, a junction needs NTFS, and cannot lead to a network share.
       copyTree(join(from, name), join(root, name));
     }
   }
-  return Object.assign(new Workspace(root), {
-    // On Windows, a directory cannot be removed until the killed processes that ran in it are gone.
-    [Symbol.dispose]: () => removeTree(root, 10),
-  });
+  return Object.assign(new Workspace(root), { [Symbol.dispose]: remove });
 }
 
 /** A text file with LF line endings and no byte order mark, however it was saved. */

@@ -5,7 +5,7 @@
  */
 
 import { copyWorkspace, loadLabs, projectWorkspace } from '../project.node.js';
-import { bundleChecks } from '../verify/check-bundle.node.js';
+import { bundleForShortRuns } from '../verify/short-runs.node.js';
 import { invariantsOfCase, runCase, runChecks } from './case-runs.node.js';
 import { type LoadedCase, loadCase } from './case-state.node.js';
 import { CASES } from './cases.js';
@@ -15,7 +15,7 @@ using copy = copyWorkspace(labs);
 
 /** @returns the problem, or null if there is none */
 async function verifyCase(loadedCase: LoadedCase): Promise<string | null> {
-  const program = await bundleChecks(copy, loadedCase.lab, [loadedCase.wrong]);
+  const program = await bundleForShortRuns(copy, loadedCase.lab);
   const runCheck = async (text: string, seeds: readonly number[] | null) =>
     (await runCase(copy, loadedCase, text, seeds, { program })).checks.find(
       ({ id }) => id === loadedCase.answer.caughtBy,

@@ -1,4 +1,8 @@
 /** Formats CSV according to RFC 4180. */
+import { truncate } from '#runtime/fit-text.js';
+
+/** That of a spreadsheet. */
+const MAX_CELL_LENGTH = 32_767;
 
 export const formatCsvLine = (values: readonly (string | number)[]): string =>
   `${values.map(formatCsvValue).join(',')}\r\n`;
@@ -12,6 +16,6 @@ const FORMULA_START = /^(?=[\t\r])|(?<=^|[;\t\r\n])(?="*[+\-@]|[ "]*=)/g;
 /** Escapes text that a spreadsheet would otherwise evaluate as a formula. */
 function formatCsvValue(value: string | number): string {
   if (typeof value === 'number') return String(value);
-  const text = value.replaceAll(FORMULA_START, "'");
+  const text = truncate(value.replaceAll(FORMULA_START, "'"), MAX_CELL_LENGTH);
   return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }

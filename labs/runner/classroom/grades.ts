@@ -10,7 +10,8 @@ export interface GradeRow extends Similarity, Origin {
   readonly student: string;
   /** `11-session-buckets`; empty if the lab is unknown. */
   readonly lab: string;
-  readonly points: number;
+  /** Null if the state is `not graded`. */
+  readonly points: number | null;
   readonly of: number;
   /** `passed`, `failed`, `expected start`, `refused`, `missing`, `not graded`. */
   readonly state: string;
@@ -57,7 +58,7 @@ export function formatCsv(rows: readonly GradeRow[]): string {
   const lines = rows.map((row) => {
     const byCheck = new Map(row.checks.map((check) => [check.id, pointsOf(check)]));
     return formatCsvLine([
-      ...COLUMNS.map((column) => (column === 'points' && row.state === 'not graded' ? '' : (row[column] ?? ''))),
+      ...COLUMNS.map((column) => row[column] ?? ''),
       ...ids.map((id) => byCheck.get(id) ?? ''),
       ...SIMILARITY_COLUMNS.map((column) => row[column] ?? ''),
       row.violated.join(' '),

@@ -95,7 +95,7 @@ set -euo pipefail
 root="\${AUTOGRADER:-/autograder}"
 mkdir -p "$root/results"
 cd "$root/source/${ZIP_PROJECT_DIR}"
-npm run --silent lab -- gradescope ${Number(lab.number)} "$root/submission" "$root/results/results.json"${hasSeeds ? ' --seeds "$root/source/seeds.txt"' : ''}${gradingFlags}
+node scripts/launch.cjs labs/runner/main.node.ts gradescope ${Number(lab.number)} "$root/submission" "$root/results/results.json"${hasSeeds ? ' --seeds "$root/source/seeds.txt"' : ''}${gradingFlags}
 `;
 
 // ------------------------------------------------------------------------------------------- GitHub Actions

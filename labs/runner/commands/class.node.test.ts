@@ -1,8 +1,13 @@
 /** Grades downloads through the command line, in a copy of the project. Lab 0 is the fastest to grade. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import type { Readable } from 'node:stream';
 import { zipSync } from 'fflate';
 import { afterAll, expect, test, vi } from 'vitest';
-import { HANG_TIMEOUT_MS, type RunResult, runProgram } from '#tests/processes/child-process.node.js';
+import { isWindows } from '#tests/harness/platform.node.js';
+import { testDirectory } from '#tests/harness/temp-directories.node.js';
+import { HANG_TIMEOUT_MS, type RunResult, runProgram, spawnManaged } from '#tests/processes/child-process.node.js';
 import { copyWorkspace, ensureDir, findLab, loadLabs, NotGradedError, readText } from '../project.node.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import { gradeClass } from './class.node.js';
@@ -45,7 +50,8 @@ test('Gradescope reports on the best file, even if another was graded after it',
   await runLab('gradescope', '0', 'submission', 'results.json');
   const { output } = JSON.parse(readText(workspace.path('results.json'))) as { output: string };
   expect(output).toMatch(/^graded payout-worker.ts\npassed over lab.zip\/a.ts \(0 of \d+\)\n/);
-  expect(readFileSync(workspace.learnerFile(lab))).toEqual(broken);
+  expect(output).not.toContain('}}');
+  expect(existsSync(workspace.learnerFile(lab))).toBe(false);
 });
 
 test('a submission on which the grader gives up has no points, and the next one is graded', async () => {
@@ -65,4 +71,30 @@ test('a submission on which the grader gives up has no points, and the next one 
   );
   expect(bob).toContain(`bob,${lab.folder},0,${points},failed,types`);
   expect(exitCode).toBe(1);
+});
+
+test.skipIf(isWindows)('Ctrl-C keeps the finished rows, with a harmless message, and leaves no directory', async () => {
+  const [dir, temp] = [testDirectory(), testDirectory()];
+  writeFileSync(`${dir}/ada.ts`, `${answer}throw new Error('\\0\\x1b[2J' + 'state '.repeat(40_000));`);
+  writeFileSync(`${dir}/bob.ts`, `${answer}for (;;) {}`);
+  const child = spawnManaged(process.execPath, ['--import', 'tsx', 'labs/runner/main.node.ts', 'class', dir], {
+    cwd: workspace.root,
+    env: { ...process.env, TMPDIR: temp },
+  });
+  const [line] = await once(createInterface(child.stdout as Readable), 'line');
+  child.kill('SIGINT');
+  expect(await once(child, 'exit')).toEqual([130, null]);
+  expect(line).toMatch(/^ +1\/2 {2}ada [ -~]+…$/);
+  const [, ada, bob] = readText(`${dir}/grades.csv`).split('\n');
+  expect(ada).toMatch(
+    /^ada,[\w-]+,0,\d+,failed,error,,Your file cannot be loaded: Error: \?\?\[2Jstate [a-z ]{400,500}…,/,
+  );
+  expect(bob).toContain(`bob,${lab.folder},,${points},not graded,not graded,,the run ended before this row`);
+  expect(readdirSync(temp).filter((name) => name.startsWith('zoowalk-'))).toEqual([]);
+});
+
+test('Gradescope has a results file even if the grader fails', async () => {
+  const { exitCode } = await runLab('gradescope', '0', 'nothing', 'crashed.json', '--seeds', 'missing.txt');
+  const { score, output } = JSON.parse(readText(workspace.path('crashed.json')));
+  expect([exitCode, score, output]).toEqual([2, 0, expect.stringContaining('not a grade')]);
 });

@@ -1,11 +1,12 @@
 /**
- * `npm run lab -- class PATH`: grades the submissions of a class one at a time. Each runs in its own process with
- * resource limits, in a copy of the project, so it cannot affect the next one or the teacher's files.
+ * `npm run lab -- class PATH`: grades the submissions of a class one at a time. Each runs in its own confined process, so
+ * it cannot affect the next one or the teacher's files. The grades are saved after each.
  */
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Candidate, chooseBest, formatChoice, type PassedOver } from '../classroom/best-candidate.js';
-import { defaultOutDir, writeGradeFiles } from '../classroom/grade-files.node.js';
+import { cleanName } from '../classroom/entries.node.js';
+import { defaultOutDir, GradeFiles } from '../classroom/grade-files.node.js';
 import { formatSummary, type GradeRow } from '../classroom/grades.js';
 import { readSeeds } from '../classroom/seeds.node.js';
 import { compareAnswer, type Fingerprint, fingerprintAnswer, NO_SIMILARITY } from '../classroom/similarity.js';
@@ -13,17 +14,10 @@ import { type FoundSubmission, findSubmissions, type Submission } from '../class
 import { type GradeOptions, grade } from '../grading/grade.node.js';
 import { stepReached } from '../grading/place.js';
 import { failureReason, firstFailure, type GradeResult, isStep } from '../grading/result.js';
-import {
-  copyWorkspace,
-  type Lab,
-  LabError,
-  NotGradedError,
-  projectWorkspace,
-  readText,
-  type Workspace,
-} from '../project.node.js';
+import { copyWorkspace, type Lab, LabError, projectWorkspace, readText, type Workspace } from '../project.node.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { truncate, wrap } from '../report/theme.js';
+import { bundleChecks } from '../sandbox/check-bundle.node.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 
 export interface ClassFlags {
@@ -51,21 +45,37 @@ export async function gradeClass(labs: readonly Lab[], folder: string, flags: Cl
   const seeds = seedsFile === null ? null : readSeeds(seedsFile);
   const policy = { teacherSeeds: seeds, isUncapped: flags.uncapped };
   const { width } = terminalTheme().terminal;
+  const files = new GradeFiles(out);
+  const rows = submissions.map((submission) => notGraded(submission, policy, 'the run ended before this row'));
+  saveOrThrow(files, rows);
+  for (const dir of files.earlierDirs.splice(0)) console.log(`Moved the earlier grades to ${dir}`);
   using workspace = copyWorkspace(labs);
-  const runners = new Map(labs.map((lab) => [lab, new CheckRunner(workspace, lab, [])]));
+  const runners = new Map<Lab, CheckRunner>();
+  for (const lab of new Set(submissions.flatMap(({ lab, candidates }) => (candidates === null ? [] : lab)))) {
+    runners.set(lab, new CheckRunner(workspace, lab, [], { program: await bundleChecks(workspace, lab) }));
+  }
   const graded: GradedSubmission[] = [];
   for (const submission of submissions) {
     const { row, answer } = await gradeSubmission(workspace, submission, policy, runners);
+    rows[graded.length] = row;
     graded.push({ row, answer });
+    // A spreadsheet may have a file open for now. Only the last write has to succeed.
+    files.write(rows);
     console.log(truncate(formatRow(row, graded.length, submissions.length), width));
     for (const line of formatChoice(row.file, row.passedOver)) console.log(formatNote(line, width));
   }
-  const rows = withSimilarities(graded);
   for (const runner of runners.values()) runner.close();
-  const summary = formatSummary(rows).flatMap((line) => wrap(line, width));
-  console.log(`\n${summary.join('\n')}`);
-  writeGradeFiles(out, rows);
+  const finalRows = withSimilarities(graded);
+  const doubts = new Set(submissions.flatMap(({ doubt }) => (doubt === null ? [] : `\n${doubt}`)));
+  console.log(`\n${[...formatSummary(finalRows), ...doubts].flatMap((line) => wrap(line, width)).join('\n')}`);
+  saveOrThrow(files, finalRows);
+  for (const dir of files.earlierDirs) console.log(`\nMoved the files that were changed during this run to ${dir}`);
   console.log(`\nWrote ${join(out, 'grades.csv')} and grades.json\nIn Excel, open grades-excel.csv from there.`);
+}
+
+function saveOrThrow(files: GradeFiles, rows: readonly GradeRow[]): void {
+  const error = files.write(rows);
+  if (error !== null) throw error;
 }
 
 interface GradedSubmission {
@@ -96,28 +106,34 @@ async function gradeSubmission(
   policy: GradingPolicy,
   runners: ReadonlyMap<Lab, CheckRunner>,
 ): Promise<GradedSubmission> {
-  const emptyRow = createEmptyRow(submission, policy);
   if (submission.candidates === null) {
     const { state, reason } = submission;
-    return { row: { ...emptyRow, state, why: state, message: reason }, answer: null };
+    return { row: { ...createEmptyRow(submission, policy), state, why: state, message: toCell(reason) }, answer: null };
   }
-  const { lab } = submission;
-  let graded: GradedFile;
   try {
-    graded = await gradeBest(workspace, submission, policy, runners.get(lab));
+    return await gradeFound(workspace, submission, policy, runners.get(submission.lab) as CheckRunner);
   } catch (error) {
-    if (!(error instanceof NotGradedError)) throw error;
+    // Whatever a submission makes go wrong, it must not cost the others their grades.
     process.exitCode = 1;
-    return { row: { ...emptyRow, state: 'not graded', why: 'not graded', message: error.message }, answer: null };
+    return { row: notGraded(submission, policy, (error as Error).message), answer: null };
   }
-  const { result, file, passedOver } = graded;
+}
+
+async function gradeFound(
+  workspace: Workspace,
+  submission: FoundSubmission,
+  policy: GradingPolicy,
+  runner: CheckRunner,
+): Promise<GradedSubmission> {
+  const { lab } = submission;
+  const { result, file, passedOver } = await gradeBest(workspace, submission, policy, runner);
   const row: GradeRow = {
-    ...emptyRow,
+    ...createEmptyRow(submission, policy),
     points: result.points,
     state: result.state,
     why: failureReason(result),
     failed: firstFailure(result)?.id ?? '',
-    message: messageOf(result),
+    message: toCell(messageOf(result)),
     violated: result.violated ?? [],
     seconds: Math.round(result.seconds * 10) / 10,
     // The steps run first, but their columns follow those that have points.
@@ -132,6 +148,19 @@ async function gradeSubmission(
   if (row.checks.length === 0) return { row, answer: null };
   return { row, answer: { lab, fingerprint: fingerprintFile(lab, workspace.learnerFile(lab)) } };
 }
+
+const notGraded = (submission: Submission, policy: GradingPolicy, reason: string): GradeRow => ({
+  ...createEmptyRow(submission, policy),
+  points: null,
+  state: 'not graded',
+  why: 'not graded',
+  message: toCell(reason),
+});
+
+const MAX_MESSAGE_LENGTH = 500;
+
+/** A message can quote anything that a student wrote. */
+const toCell = (message: string): string => cleanName(truncate(message, MAX_MESSAGE_LENGTH).replaceAll(/\s/g, ' '));
 
 const createEmptyRow = ({ student, lab, lms, passedOver }: Submission, policy: GradingPolicy): GradeRow => ({
   student,
@@ -168,18 +197,18 @@ export interface GradedFile {
 /**
  * Installs each candidate as the learner's file in a copy of the project, and grades all layers. The best one stays
  * installed.
- * @param runner reusing one makes grading many files faster
+ * @param runner with a program from `bundleChecks`, which confines them
  */
 export async function gradeBest(
   workspace: Workspace,
   { lab, candidates, passedOver }: FoundSubmission,
   policy: GradingPolicy,
-  runner?: CheckRunner,
+  runner: CheckRunner,
 ): Promise<GradedFile> {
   const install = ({ text }: Candidate): void => writeFileSync(workspace.learnerFile(lab), text);
   const best = await chooseBest(candidates, (candidate) => {
     install(candidate);
-    return grade(workspace, lab, { ...policy, keepGoing: true, ...(runner ? { runner } : {}) });
+    return grade(workspace, lab, { ...policy, keepGoing: true, runner });
   });
   if (candidates.length > 1) install(best.candidate);
   return { result: best.grade, file: best.candidate.path, passedOver: [...best.passedOver, ...passedOver] };
@@ -195,7 +224,7 @@ function formatRow(
   number: number,
   count: number,
 ): string {
-  const score = `${points} of ${of}`.padEnd(9);
+  const score = (points === null ? '' : `${points} of ${of}`).padEnd(9);
   const outcome = message === '' ? state : `${failed === '' ? '' : `${failed}: `}${message}`;
   const labLabel = lab === '' ? '      ' : `lab ${lab.slice(0, 2)}`;
   const name = studentName === null ? student : `${studentName} ${studentId}`;
@@ -205,5 +234,5 @@ function formatRow(
 /** Below a row, and never truncated. */
 function formatNote(note: string, width: number): string {
   const indent = ' '.repeat(9);
-  return indent + wrap(note, width - indent.length - 2).join(`\n${indent}  `);
+  return indent + wrap(cleanName(note), width - indent.length - 2).join(`\n${indent}  `);
 }

@@ -6,11 +6,14 @@ import { readSeeds } from '../classroom/seeds.node.js';
 import { findSubmission, type MissingSubmission } from '../classroom/submissions.node.js';
 import { FIRST_PLACE } from '../grading/place.js';
 import { rankedChecks } from '../grading/records.js';
-import type { CheckResult, GradeResult } from '../grading/result.js';
+import type { BlockingError, CheckResult, GradeResult } from '../grading/result.js';
 import { topicName } from '../manifest.js';
-import { ensureDir, type Lab, projectWorkspace } from '../project.node.js';
+import { copyWorkspace, ensureDir, type Lab, NotGradedError, readText } from '../project.node.js';
 import { formatFinalReport } from '../report/step-report.js';
 import { Theme } from '../report/theme.js';
+import { bundleChecks } from '../sandbox/check-bundle.node.js';
+import { CheckRunner } from '../sandbox/check-runner.node.js';
+import { TypeCheckProcess } from '../sandbox/types-process.node.js';
 import { type GradedFile, gradeBest } from './class.node.js';
 import { createReportContext } from './report-printer.node.js';
 
@@ -24,24 +27,46 @@ export async function gradescope(
   resultsFile: string,
   flags: { readonly seeds?: string; readonly uncapped?: boolean },
 ): Promise<void> {
+  const save = (results: object): void => writeFileSync(resolve(resultsFile), `${JSON.stringify(results, null, 2)}\n`);
+  ensureDir(dirname(resolve(resultsFile)));
+  // This remains if the container kills the grader.
+  save(notGraded('The grader stopped unexpectedly.'));
   const seeds = flags.seeds === undefined ? null : readSeeds(resolve(flags.seeds));
   const policy = { teacherSeeds: seeds, isUncapped: flags.uncapped };
   const submission = await findSubmission(labs, resolve(folder), lab);
-  const results =
-    submission.candidates === null
-      ? toEmptyResults(submission)
-      : toGradescopeResults(lab, await gradeBest(projectWorkspace, submission, policy));
-  ensureDir(dirname(resolve(resultsFile)));
-  writeFileSync(resolve(resultsFile), `${JSON.stringify(results, null, 2)}\n`);
+  if (submission.candidates === null) return save(toEmptyResults(submission));
+  using workspace = copyWorkspace(labs);
+  // The compiler's process ends before the checks begin, because the container has no room for both.
+  const checkTypes = (): Promise<BlockingError | null> => {
+    const compiler = new TypeCheckProcess(workspace, lab, [lab.condition]);
+    return compiler.check().finally(() => compiler.kill());
+  };
+  const program = await bundleChecks(workspace, lab);
+  const runner = new CheckRunner(workspace, lab, [], { program, checkTypes });
+  try {
+    const graded = await gradeBest(workspace, submission, policy, runner);
+    save(toGradescopeResults(lab, graded, readText(workspace.learnerFile(lab))));
+  } catch (error) {
+    if (!(error instanceof NotGradedError)) throw error;
+    save(notGraded(error.message));
+  } finally {
+    runner.close();
+  }
 }
+
+const notGraded = (reason: string): object => ({
+  score: 0,
+  output: `${reason}\nThis score is not a grade. If it happens again, tell your teacher.`,
+  tests: [],
+});
 
 function toEmptyResults({ reason, passedOver }: MissingSubmission): object {
   const lines = [`There is nothing to grade: ${reason}.`, ...formatChoice(null, passedOver)];
   return { score: 0, output: lines.join('\n'), tests: [] };
 }
 
-function toGradescopeResults(lab: Lab, { result, file, passedOver }: GradedFile): object {
-  const context = { ...createReportContext(lab, result, FIRST_PLACE), isDemonstration: true };
+function toGradescopeResults(lab: Lab, { result, file, passedOver }: GradedFile, source: string): object {
+  const context = { ...createReportContext(lab, result, FIRST_PLACE), source, isDemonstration: true };
   const report = formatFinalReport(result, context, PLAIN_THEME);
   const leaderboard = toLeaderboard(result);
   return {

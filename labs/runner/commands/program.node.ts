@@ -242,6 +242,7 @@ export function createProgram(labs: readonly Lab[]): Command {
     .action(async (folder, options) => {
       // Imported lazily: comparing answers needs the compiler, which takes a second to load.
       const { gradeClass } = await import('./class.node.js');
+      (await import('#tests/processes/exit-on-interrupt.node.js')).exitOnInterrupt();
       await gradeClass(labs, folder, options);
     });
   addCommand('autograder', 'for teachers: generate a Gradescope zip and a workflow for a template repository')

@@ -5,8 +5,8 @@ import { median } from '#runtime/median.js';
 import { formatFactor, formatGrowth, logLogSlope, type SlopeCheck } from '../checks/bench-checks.js';
 import { type Lab, LabError, NotGradedError, type Workspace } from '../project.node.js';
 import type { BenchRequest, BenchResponse } from '../sandbox/bench-child.node.js';
-import { MEMORY_LIMIT_MB } from '../sandbox/protocol.js';
-import { WatchedProcess } from '../sandbox/watched-process.node.js';
+import { type CheckProgram, startProgram } from '../sandbox/check-program.node.js';
+import type { WatchedProcess } from '../sandbox/watched-process.node.js';
 import { toFailure } from './failure.js';
 import type { CheckResult, Failure } from './result.js';
 
@@ -30,10 +30,10 @@ export interface BenchOptions {
 export async function runBenchmark(
   workspace: Workspace,
   lab: Lab,
-  conditions: readonly string[],
+  program: CheckProgram,
   { onCheck = () => {}, shouldRun = () => true, signal }: BenchOptions = {},
 ): Promise<CheckResult[]> {
-  const benchProcess = new BenchProcess(workspace, lab, [lab.condition, ...conditions]);
+  const benchProcess = new BenchProcess(workspace, lab, program);
   signal?.addEventListener('abort', () => benchProcess.kill());
   try {
     const { checks } = await benchProcess.ready;
@@ -48,7 +48,7 @@ export async function runBenchmark(
       }
       const measurement = await measure(check, index, benchProcess).catch((error: unknown) => {
         if (error instanceof NotGradedError) throw error;
-        return { measured: '', failure: failure(error, workspace, lab) };
+        return { measured: '', failure: failure(error, benchProcess.learnerFile) };
       });
       const result: CheckResult = {
         ...info,
@@ -115,9 +115,9 @@ function mismatchFailure(summary: string, sent: readonly string[], expected: str
   };
 }
 
-function failure(error: unknown, workspace: Workspace, lab: Lab): Failure {
+function failure(error: unknown, learnerFile: string): Failure {
   const trace = { sent: [], seed: null, diagram: [], printed: '' };
-  const measurement = toFailure(error, trace, workspace.learnerFile(lab));
+  const measurement = toFailure(error, trace, learnerFile);
   return error instanceof NoResponseError ? { ...measurement, kind: 'hang' } : measurement;
 }
 
@@ -126,27 +126,23 @@ class NoResponseError extends Error {}
 
 class BenchProcess {
   readonly ready: Promise<Extract<BenchResponse, { kind: 'ready' }>>;
+  readonly learnerFile: string;
   private readonly process: WatchedProcess;
   /** Rejects when the process exits. */
   private readonly exited: Promise<never>;
 
-  constructor(workspace: Workspace, lab: Lab, conditions: readonly string[]) {
-    const flags = conditions.map((condition) => `--conditions=${condition}`);
-    const program = workspace.path('labs', 'runner', 'sandbox', 'bench-child.node.ts');
-    this.process = new WatchedProcess(program, [workspace.labFile(lab, 'grade.bench.ts'), lab.specifier], {
-      cwd: workspace.root,
-      execArgv: [...flags, `--max-old-space-size=${MEMORY_LIMIT_MB}`, '--import', 'tsx'],
-    });
+  constructor(workspace: Workspace, lab: Lab, program: CheckProgram) {
+    const { benchFile, learnerFile } = program.currentFiles();
+    this.learnerFile = learnerFile;
+    this.process = startProgram(workspace, program, 'benchmark', [benchFile, lab.specifier]);
     this.exited = this.process.watch().then(() => {
       throw new NoResponseError(
-        this.process.hasHung
-          ? 'it did not return within its CPU time'
-          : 'the process exited: it ran out of memory or called process.exit',
+        this.process.hasHung ? 'it did not return within its CPU time' : 'the process ran out of memory or crashed',
       );
     });
     this.ready = this.response().then((response) => {
       if (response.kind !== 'ready') throw new LabError(`the benchmark sent "${response.kind}" before it was ready`);
-      if (response.module !== pathToFileURL(workspace.learnerFile(lab)).href) {
+      if (response.module !== pathToFileURL(learnerFile).href) {
         throw new LabError(
           `${lab.specifier} resolves to ${response.module} in the benchmark: run npm run labs:generate`,
         );

@@ -127,7 +127,7 @@ class Grader {
     const wantsBenchmark = only === null ? this.canBenchmark : only.some((id) => id.startsWith('b'));
     if (!wantsBenchmark) return;
     const shouldRun = ({ id, gap }: CheckResult): boolean => only?.includes(id) ?? isGapCorrect(gap, this.checks);
-    this.checks.push(...(await runBenchmark(workspace, lab, this.conditions, { ...options, shouldRun })));
+    this.checks.push(...(await runBenchmark(workspace, lab, runner.program, { ...options, shouldRun })));
   }
 
   /** @throws {LabError} if a requested check does not exist */

@@ -1,5 +1,6 @@
 /** Formats values for reports, compactly and deterministically. */
 import { inspect } from 'node:util';
+import { truncate } from '#runtime/fit-text.js';
 
 export function formatValue(value: unknown): string {
   const text = inspect(value, {
@@ -23,11 +24,13 @@ export function formatValue(value: unknown): string {
 const UNPRINTABLE =
   /(?![\n ])[\p{C}\p{Z}\p{M}\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/gu;
 
-/** An error's name and the first line of its message. */
+const MAX_ERROR_LENGTH = 1000;
+
+/** An error's name and the start of its message. */
 export function formatError(error: unknown): string {
   if (!(error instanceof Error)) return `threw ${formatValue(error)}`;
-  const [firstLine = ''] = error.message.split('\n');
-  return `${error.name}: ${firstLine}`;
+  const [firstLine = ''] = error.message.split('\n', 1);
+  return truncate(`${error.name}: ${firstLine}`, MAX_ERROR_LENGTH);
 }
 
 /** Makes reports show an object as `displayName` instead of its fields. */

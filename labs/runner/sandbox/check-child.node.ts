@@ -8,7 +8,8 @@ import { runChecks } from '../checks/checks.js';
 import { setHost } from '../checks/host.js';
 import { locateInStack } from '../grading/failure.js';
 import { formatError } from '../report/format-value.js';
-import { emitEvent, exitProcess, initRun, REFERENCE_URL_SUFFIX } from './events.node.js';
+import { emitEvent, initRun, REFERENCE_URL_SUFFIX } from './events.node.js';
+import { IS_CONFINED } from './monitor.node.js';
 import { runMutants } from './mutant-checks.node.js';
 import { createNodeHost } from './node-host.node.js';
 import type { RunRequest } from './protocol.js';
@@ -21,7 +22,7 @@ async function run(request: RunRequest): Promise<void> {
   // The event loop is empty, so the promise that the learner's code awaits can never settle.
   process.once('beforeExit', () => {
     emitEvent({ event: 'stuck', place: null, diagnostics: null });
-    exitProcess();
+    process.exit();
   });
   try {
     const load = (): Promise<unknown> => import(pathToFileURL(request.gradeFile).href);
@@ -31,8 +32,8 @@ async function run(request: RunRequest): Promise<void> {
   }
   // Unhandled rejections are reported only on the next turn of the event loop.
   await new Promise((resolve) => setImmediate(resolve));
-  emitEvent({ event: 'modules', paths: request.isTrusted ? [request.learnerFile] : loadedFiles() });
-  exitProcess();
+  emitEvent({ event: 'modules', paths: IS_CONFINED ? [] : loadedFiles() });
+  process.exit();
 }
 
 /** Asks V8 for the loaded scripts, which no form of import can evade. */

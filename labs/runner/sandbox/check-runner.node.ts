@@ -1,25 +1,18 @@
-/**
- * Runs a lab's checks. The learner's code runs in a child process with limits on CPU time and memory. That process
- * appends its events to a file, so they survive even if it has to be killed.
- */
-import { closeSync, fstatSync, mkdtempSync, openSync, readSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { removeTree } from '#runtime/node/file-tree.node.js';
+/** Runs a lab's checks. The learner's code runs in a child process with limits on CPU time and memory. */
 import type { BlockingError, CheckResult } from '../grading/result.js';
 import type { Lab, Workspace } from '../project.node.js';
-import { type CheckProgram, programFromSources } from './check-program.node.js';
+import { type CheckProgram, programFromSources, startProgram } from './check-program.node.js';
 import {
   type CpuLimitsMs,
-  MEMORY_LIMIT_MB,
   type MutantStatus,
+  RESIDENT_LIMIT_MB,
   type RunEvent,
   type RunRequest,
   type TerminationReason,
 } from './protocol.js';
 import { type CheckRun, RunCollector } from './run-collector.js';
 import { TypeCheckProcess } from './types-process.node.js';
-import { WatchedProcess } from './watched-process.node.js';
+import type { WatchedProcess } from './watched-process.node.js';
 
 export interface RunnerOptions {
   /** Default: the sources. */
@@ -28,8 +21,6 @@ export interface RunnerOptions {
   readonly checkTypes?: () => Promise<BlockingError | null>;
   /** Overrides the CPU time after which code counts as hanging. */
   readonly cpuLimitsMs?: Partial<CpuLimitsMs>;
-  /** As in `RunRequest`. Default: false. */
-  readonly isTrusted?: boolean;
 }
 
 export interface RunOptions {
@@ -61,19 +52,15 @@ const CPU_LIMITS_MS: CpuLimitsMs = { load: 30_000, run: 20_000, check: 5000 };
 
 /** A process that crashed above this fraction of the memory limit is considered out of memory. */
 const NEAR_LIMIT_RATIO = 0.75;
-/** Above this multiple of the limit, which the heap alone cannot reach, an apparent hang counts as out of memory. */
-const OVER_LIMIT_RATIO = 1.5;
 
 /** Runs the checks of one lab in one workspace, each time in a new process. */
 export class CheckRunner {
+  readonly program: CheckProgram;
   private readonly workspace: Workspace;
   private readonly lab: Lab;
   private readonly conditions: readonly string[];
-  private readonly tempDir = mkdtempSync(join(tmpdir(), 'zoowalk-run-'));
   private standby: WatchedProcess | null = null;
   private running: WatchedProcess | null = null;
-  private runCount = 0;
-  private readonly program: CheckProgram;
   private readonly options: RunnerOptions;
   private typeChecker: TypeCheckProcess | null = null;
 
@@ -82,18 +69,13 @@ export class CheckRunner {
     this.workspace = workspace;
     this.lab = lab;
     this.conditions = [...new Set([lab.condition, ...conditions])];
-    this.program = options.program ?? programFromSources(workspace, lab, this.conditions);
+    this.program = options.program ?? programFromSources(workspace, lab, conditions);
     this.options = options;
   }
 
   /** Starts the process for the next run in advance. */
   prepare(): void {
-    const { entryPoint, execArgv, env } = this.program;
-    this.standby ??= new WatchedProcess(entryPoint, [], {
-      cwd: this.workspace.root,
-      env: { ...process.env, ...env },
-      execArgv: [`--max-old-space-size=${MEMORY_LIMIT_MB}`, ...execArgv],
-    });
+    this.standby ??= startProgram(this.workspace, this.program, 'checks');
   }
 
   /** May be called before or during a run. @returns null if there are no errors */
@@ -145,20 +127,19 @@ export class CheckRunner {
     const process = this.standby as WatchedProcess;
     this.standby = null;
     this.running = process;
-    const request = this.createRequest(options);
-    const events = new EventReader(request.eventsFile);
-    const readEvents = (): void => {
-      for (const event of events.read()) {
+    process.send(this.createRequest(options));
+    const errors: unknown[] = [];
+    await process.watch((line) => {
+      try {
+        const event = JSON.parse(line) as RunEvent;
         onEvent(event.event === 'modules' ? { ...event, paths: this.program.sourcesOf(event.paths) } : event);
+      } catch (error) {
+        // A process that is killed may leave half an event.
+        if (!(error instanceof SyntaxError)) errors.push(error);
+        process.kill();
       }
-    };
-    process.send(request);
-    try {
-      await process.watch(readEvents);
-      readEvents();
-    } finally {
-      events.close();
-    }
+    });
+    if (errors.length > 0) throw errors[0];
     return terminationReasonOf(process);
   }
 
@@ -166,7 +147,6 @@ export class CheckRunner {
     this.abortRun();
     this.standby?.kill();
     this.typeChecker?.kill();
-    removeTree(this.tempDir);
   }
 
   private createRequest(options: Partial<RunRequest>): RunRequest {
@@ -180,12 +160,8 @@ export class CheckRunner {
       keepGoing = false,
       mutants = null,
     } = options;
-    this.runCount++;
-    const eventsFile = join(this.tempDir, `events-${this.runCount}.jsonl`);
-    writeFileSync(eventsFile, '');
     return {
       ...this.program.currentFiles(),
-      eventsFile,
       cpuLimitsMs: { ...CPU_LIMITS_MS, ...this.options.cpuLimitsMs },
       only,
       slowChecks,
@@ -196,39 +172,13 @@ export class CheckRunner {
       keepGoing,
       fsyncMs: options.fsyncMs,
       mutants,
-      isTrusted: this.options.isTrusted ?? false,
     };
   }
 }
 
 function terminationReasonOf({ hasHung, peakMb, stderrTail }: WatchedProcess): TerminationReason | null {
-  if (peakMb > MEMORY_LIMIT_MB * OVER_LIMIT_RATIO) return 'memory';
+  if (peakMb > RESIDENT_LIMIT_MB) return 'memory';
   if (hasHung) return 'hang';
   // Node reports a full heap on stderr, but may not get the chance.
-  return /heap out of memory/.test(stderrTail) || peakMb > MEMORY_LIMIT_MB * NEAR_LIMIT_RATIO ? 'memory' : null;
-}
-
-/** Follows the file to which the check process appends. */
-class EventReader {
-  private readonly file: number;
-  private offset = 0;
-
-  constructor(path: string) {
-    this.file = openSync(path, 'r');
-  }
-
-  /** The events since the last call. */
-  read(): RunEvent[] {
-    const bytes = Buffer.alloc(fstatSync(this.file).size - this.offset);
-    readSync(this.file, bytes, 0, bytes.length, this.offset);
-    // The last line may be incomplete.
-    const completeBytes = bytes.lastIndexOf('\n') + 1;
-    this.offset += completeBytes;
-    const lines = bytes.toString('utf8', 0, completeBytes).split('\n').slice(0, -1);
-    return lines.map((line) => JSON.parse(line) as RunEvent);
-  }
-
-  close(): void {
-    closeSync(this.file);
-  }
+  return /heap out of memory/.test(stderrTail) || peakMb > RESIDENT_LIMIT_MB * NEAR_LIMIT_RATIO ? 'memory' : null;
 }

@@ -62,8 +62,9 @@ test('a differential test may exceed the time limit of a single check', async ()
   // Burns three seconds of CPU time in 100 ms slices, on a value that only the differential test uses.
   const slow = `
     if (timeoutMs === 999.75 && slowCalls++ < 30) {
-      const before = process.cpuUsage();
-      for (let used = { user: 0, system: 0 }; used.user + used.system < 100_000; used = process.cpuUsage(before)) {}
+      const cpuUsage = (() => {}).constructor('return process.cpuUsage')();
+      const before = cpuUsage();
+      for (let used = { user: 0, system: 0 }; used.user + used.system < 100_000; used = cpuUsage(before)) {}
     }
     const oldBucketMs`;
   const result = await gradeSlow(`${answer.replace('    const oldBucketMs', slow)}let slowCalls = 0;\n`, ['c1']);
@@ -147,11 +148,11 @@ test('an error is reported with its location', async () => {
   expect(failed?.failure?.place?.line).toBe(lineOf(text, 'oh no'));
 });
 
-test('process.exit fails the check', async () => {
-  const result = await gradeText(withPoll('if (this.intervalMs > 0) process.exit(0);'));
-  const failed = firstFailure(result);
-  expect([result.state, failed?.id]).toEqual(['failed', 'u9']);
-  expect(failed?.failure?.got).toBe('process.exit(0): this would terminate the whole server process');
+test('a use of process is refused, with its line', async () => {
+  const text = withPoll('if (this.intervalMs > 0) process.exit(0);');
+  const { state, obstacle } = await gradeText(text);
+  expect([state, obstacle?.summary]).toEqual(['refused', 'Your file reaches outside the lab: process']);
+  expect(obstacle?.details[0]).toContain(`expiry-queue.ts:${lineOf(text, 'process.exit')}:`);
 });
 
 test('an unhandled rejection fails the run', async () => {

@@ -11,10 +11,10 @@ import { formatPrint } from '../checks/step-log.js';
 import { terminalTheme } from '../report/terminal.node.js';
 import { wrap } from '../report/theme.js';
 import type { ProgramFiles } from './check-program.node.js';
-import { captureOutput, STACK_TRACE_LIMIT } from './events.node.js';
+import { captureOutput } from './events.node.js';
 import { createNodeHost } from './node-host.node.js';
 import { pauseInScript } from './pause-in-script.node.js';
-import { ALL_CHECKS, type RunEvent } from './protocol.js';
+import { ALL_CHECKS, type RunEvent, STACK_TRACE_LIMIT } from './protocol.js';
 
 export interface DebugRequest extends ProgramFiles {
   readonly check: string;

@@ -5,9 +5,10 @@
 import { randomUUID } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
 import { currentTrace, print } from '../checks/current-attempt.js';
+import { formatError } from '../report/format-value.js';
 import { hangLocatorSource, setHangDiagnostics } from './hang-locator.node.js';
-import { limitCpuTime, startMonitor } from './monitor.node.js';
-import { RESIDENT_LIMIT_MB, type RunEvent, type RunRequest } from './protocol.js';
+import { IS_CONFINED, limitCpuTime, startMonitor } from './monitor.node.js';
+import { EVENTS_FD, RESIDENT_LIMIT_MB, type RunEvent, type RunRequest } from './protocol.js';
 
 /** Null until the run starts. */
 let request: RunRequest | null = null;
@@ -15,25 +16,15 @@ let request: RunRequest | null = null;
 /** An unguessable suffix for the URL from which the differential test loads the reference. */
 export const REFERENCE_URL_SUFFIX = `?${randomUUID()}`;
 
-/** The real `process.exit`, saved before `initRun` replaces it. */
-export const exitProcess: () => never = process.exit.bind(process, 0);
-
-/** The learner's frames may be deep inside a simulation's stack. */
-export const STACK_TRACE_LIMIT = 100;
-
 export function initRun(runRequest: RunRequest): void {
   request = runRequest;
   captureOutput(print);
-  Error.stackTraceLimit = STACK_TRACE_LIMIT;
-  process.exit = (code) => {
-    const error = new Error('this would terminate the whole server process');
-    throw Object.assign(error, { name: `process.exit(${code ?? ''})` });
-  };
   process.on('uncaughtException', reportStrayError);
   process.on('unhandledRejection', reportStrayError);
   setHangDiagnostics(() => JSON.stringify(currentTrace()));
   limitCpuTime(request.cpuLimitsMs.load);
-  startMonitor({ residentLimitMb: RESIDENT_LIMIT_MB, beforeKill: hangLocatorSource(request, REFERENCE_URL_SUFFIX) });
+  const beforeKill = IS_CONFINED ? '' : hangLocatorSource(request.learnerFile, REFERENCE_URL_SUFFIX);
+  startMonitor({ residentLimitMb: RESIDENT_LIMIT_MB, beforeKill });
 }
 
 export function emitEvent(event: RunEvent): void {
@@ -42,7 +33,13 @@ export function emitEvent(event: RunEvent): void {
   if (event.event !== 'sent' && event.event !== 'stray') {
     limitCpuTime(request.cpuLimitsMs[event.event === 'seed' ? 'run' : 'check']);
   }
-  appendFileSync(request.eventsFile, `${JSON.stringify(event)}\n`);
+  appendFileSync(EVENTS_FD, `${stringify(event, withoutToJson)}\n`);
+}
+
+// An answer could rewrite its results by replacing `JSON.stringify`, or by giving every object a `toJSON`.
+const { stringify } = JSON;
+function withoutToJson(this: Readonly<Record<string, unknown>>, key: string): unknown {
+  return this[key];
 }
 
 export function captureOutput(onOutput: (text: string) => void): void {
@@ -58,6 +55,5 @@ export function captureOutput(onOutput: (text: string) => void): void {
 }
 
 function reportStrayError(thrown: unknown): void {
-  const { name, message } = thrown instanceof Error ? thrown : { name: 'Error', message: String(thrown) };
-  emitEvent({ event: 'stray', error: `${name}: ${message.split('\n')[0]}` });
+  emitEvent({ event: 'stray', error: formatError(thrown instanceof Error ? thrown : new Error(String(thrown))) });
 }

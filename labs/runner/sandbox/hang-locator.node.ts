@@ -5,7 +5,7 @@
 
 import type { Debugger } from 'node:inspector';
 import type { SourceLocation } from '../grading/result.js';
-import type { HangEvent, RunEvent, RunRequest } from './protocol.js';
+import { EVENTS_FD, type HangEvent, type RunEvent } from './protocol.js';
 
 /** The key of the global function that the debugger evaluates in the paused thread. */
 const DIAGNOSTICS_KEY = 'zoowalk.lab.story';
@@ -19,12 +19,12 @@ export function setHangDiagnostics(diagnostics: () => string): void {
  * @param hiddenUrlSuffix scripts whose URL has this suffix are omitted from the loaded files
  * @returns an expression that appends the location to the run's events
  */
-export function hangLocatorSource({ eventsFile, learnerFile }: RunRequest, hiddenUrlSuffix: string): string {
-  const options: LocatorOptions = { eventsFile, learnerFile, hiddenUrlSuffix, diagnosticsKey: DIAGNOSTICS_KEY };
+export function hangLocatorSource(learnerFile: string, hiddenUrlSuffix: string): string {
+  const options: LocatorOptions = { fd: EVENTS_FD, learnerFile, hiddenUrlSuffix, diagnosticsKey: DIAGNOSTICS_KEY };
   return `(${locateHang})(require, ${JSON.stringify(options)})`;
 }
 
-type LocatorOptions = Readonly<Record<'eventsFile' | 'learnerFile' | 'hiddenUrlSuffix' | 'diagnosticsKey', string>>;
+type LocatorOptions = Readonly<Record<'learnerFile' | 'hiddenUrlSuffix' | 'diagnosticsKey', string> & { fd: number }>;
 
 /**
  * Runs in the worker from its source text, which avoids compiling there. It must not reference anything else in this
@@ -35,7 +35,7 @@ function locateHang(require: NodeJS.Require, options: LocatorOptions): Promise<v
   const { Session } = require('node:inspector') as typeof import('node:inspector');
   const { SourceMap } = require('node:module') as typeof import('node:module');
   const { fileURLToPath, pathToFileURL } = require('node:url') as typeof import('node:url');
-  const { eventsFile, learnerFile, hiddenUrlSuffix, diagnosticsKey } = options;
+  const { fd, learnerFile, hiddenUrlSuffix, diagnosticsKey } = options;
 
   /** A loop passes through many locations. The loop itself is the frame that all samples share. */
   const SAMPLES = 12;
@@ -78,8 +78,7 @@ function locateHang(require: NodeJS.Require, options: LocatorOptions): Promise<v
     const urls = files.filter((url) => !url.endsWith(hiddenUrlSuffix));
     const modules: RunEvent = { event: 'modules', paths: urls.map((url) => fileURLToPath(url)) };
     // A thread that is stuck in native code lists only some of its scripts, or none.
-    for (const each of hasAllScripts ? [modules, event] : [event])
-      appendFileSync(eventsFile, `${JSON.stringify(each)}\n`);
+    for (const each of hasAllScripts ? [modules, event] : [event]) appendFileSync(fd, `${JSON.stringify(each)}\n`);
   }
 
   function pause(): Promise<Debugger.CallFrame[] | null> {

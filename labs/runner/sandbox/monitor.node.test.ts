@@ -34,7 +34,9 @@ test('time without the CPU does not count', async () => {
   const watched = start("process.once('message', () => process.exit());");
   let reports = 0;
   // A report comes every 100 ms.
-  await watched.watch(() => ++reports === (2 * LIMIT_MS) / 100 && watched.send('exit'));
+  const ended = watched.watch();
+  watched.child.stdio[4]?.on('data', () => ++reports === (2 * LIMIT_MS) / 100 && watched.send('exit'));
+  await ended;
   expect([watched.hasHung, watched.child.exitCode]).toEqual([false, 0]);
 });
 

@@ -11,6 +11,9 @@ import { MONITOR_FD } from './protocol.js';
 const SLOTS = { step: 0, limitMs: 1, isOverLimit: 2 } as const;
 const state = new Int32Array(new SharedArrayBuffer(12));
 
+/** Whether this process runs under the permission model, which denies it the debugger: see check-bundle.node.ts. */
+export const IS_CONFINED = 'permission' in process;
+
 export interface MonitorOptions {
   /** Default: none. */
   readonly residentLimitMb?: number;
@@ -28,7 +31,12 @@ export function startMonitor({
   const workerData: MonitorData = { state, slots: SLOTS, fd: MONITOR_FD, residentLimitMb };
   const source = `${NAME_HELPER_SHIM}(${monitorMain})(require, async () => { return ${beforeKill} })`;
   // Without the process's options, which would start a second TypeScript loader.
-  new Worker(source, { eval: true, execArgv: [], workerData }).unref();
+  new Worker(source, { eval: true, execArgv: IS_CONFINED ? ['--permission'] : [], workerData }).unref();
+  if (!IS_CONFINED) return;
+  // A worker can be started without the restrictions.
+  process.permission.drop('worker');
+  // The permission model does not cover signals.
+  Object.assign(process, { kill: undefined, _kill: undefined });
 }
 
 /** Begins a step of the work, which lasts until the next call. */
@@ -59,16 +67,23 @@ function monitorMain(require: NodeJS.Require, beforeKill: () => Promise<void>): 
   const { state, slots, fd, residentLimitMb } = workerData as MonitorData;
 
   const INTERVAL_MS = 100;
+  /** A program can fill 20 MB in this time. */
+  const MEMORY_INTERVAL_MS = 10;
   /** As a multiple of the CPU limit. It is counted in ticks, which stop while the process is suspended. */
   const PATIENCE = 4;
 
+  const residentMb = (): number => Math.round(process.memoryUsage.rss() / 2 ** 20);
   let step = { number: -1, startCpuMs: 0, ticks: 0 };
   setInterval(() => {
-    const residentMb = Math.round(process.memoryUsage.rss() / 2 ** 20);
-    report(residentMb);
-    if (residentMb > residentLimitMb) kill();
+    report(residentMb());
     if (Atomics.load(state, slots.isOverLimit) === 0) checkCpuTime();
   }, INTERVAL_MS);
+  setInterval(() => {
+    const usedMb = residentMb();
+    if (usedMb <= residentLimitMb) return;
+    report(usedMb);
+    kill();
+  }, MEMORY_INTERVAL_MS);
 
   function checkCpuTime(): void {
     const { user, system } = process.cpuUsage();

@@ -23,7 +23,9 @@ export const createNodeHost = (files: ProgramFiles, selection: CheckSelection): 
   readDirectory(directory) {
     // The process runs in the workspace's root.
     const path = join('chapters', directory);
-    const entries = readdirSync(path, { withFileTypes: true }).filter((entry) => entry.isFile());
+    const entries = readdirSync(path, { withFileTypes: true }).filter(
+      (entry) => entry.isFile() && entry.name[0] !== '.',
+    );
     return Object.fromEntries(entries.map(({ name }) => [name, readFileSync(join(path, name), 'utf8')]));
   },
   async transpile(source) {

@@ -2,8 +2,6 @@
 import type { CheckResult, SourceLocation } from '../grading/result.js';
 
 export interface RunRequest extends CheckSelection {
-  /** Events are appended to this file as JSON lines, so that they outlive the process. */
-  readonly eventsFile: string;
   readonly cpuLimitsMs: CpuLimitsMs;
   /** `grade.test.ts` of the lab. */
   readonly gradeFile: string;
@@ -13,11 +11,6 @@ export interface RunRequest extends CheckSelection {
   readonly referenceFile: string;
   /** Run the checks once for each of these mutants in the instrumented learner's file. */
   readonly mutants: readonly string[] | null;
-  /**
-   * The file is one of the lab's own answers, which neither loop nor cheat. The process then does without the debugger that
-   * lists the loaded files, which costs more than the unit checks.
-   */
-  readonly isTrusted: boolean;
 }
 
 /** Which checks run, and with which seeds. */
@@ -55,12 +48,18 @@ export type TerminationReason = 'hang' | 'memory' | 'crash';
 /** The CPU time between events: while the checks load, during a simulated run, and in any other check. */
 export type CpuLimitsMs = Readonly<Record<'load' | 'run' | 'check', number>>;
 
-export const MEMORY_LIMIT_MB = 512;
-/** Includes the off-heap memory of Node and the tools. */
-export const RESIDENT_LIMIT_MB = 1500;
+/** The size of the heap. */
+export const MEMORY_LIMIT_MB = 256;
+/** Includes the off-heap memory of Node. With the grader's own, it must fit into the 768 MB of a container on Gradescope. */
+export const RESIDENT_LIMIT_MB = 450;
+
+/** The learner's frames may be deep inside a simulation's stack. */
+export const STACK_TRACE_LIMIT = 100;
 
 /** The pipe on which a process's monitor reports. Each line is its resident memory in MB, or `hang`. */
 export const MONITOR_FD = 4;
+/** The pipe for `RunEvent`s, as JSON lines. They are written synchronously, so they arrive even if the process is killed. */
+export const EVENTS_FD = 5;
 
 export type RunEvent =
   | { readonly event: 'check'; readonly check: CheckResult }

@@ -4,6 +4,9 @@ import { type Lab, NotGradedError, type Workspace } from '../project.node.js';
 import type { TypeCheckResponse } from './types-child.node.js';
 import { WatchedProcess } from './watched-process.node.js';
 
+/** About twice what any lab needs. With the grader's own memory, it fits into a container on Gradescope. */
+const HEAP_LIMIT_MB = 350;
+
 interface PendingCheck {
   readonly resolve: (obstacle: BlockingError | null) => void;
   readonly reject: (error: Error) => void;
@@ -20,7 +23,7 @@ export class TypeCheckProcess {
     this.process = new WatchedProcess(program, [workspace.root, lab.folder, ...conditions], {
       cwd: workspace.root,
       // The compiler runs for seconds, in which inlining costs V8 more time than it saves.
-      execArgv: ['--no-turbo-inlining', '--import', 'tsx'],
+      execArgv: ['--no-turbo-inlining', `--max-old-space-size=${HEAP_LIMIT_MB}`, '--import', 'tsx'],
     });
     this.process.child.on('message', ({ obstacle }: TypeCheckResponse) => this.pending.shift()?.resolve(obstacle));
     this.watch().catch((error: Error) => {

@@ -6,11 +6,13 @@ import { type ChildProcess, type ForkOptions, fork } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { NotGradedError } from '../project.node.js';
-import { MONITOR_FD } from './protocol.js';
+import { EVENTS_FD, MONITOR_FD } from './protocol.js';
 
 /** They are counted in ticks, so that neither a computer that sleeps nor a suspended grader causes a timeout. */
 const STALL_SECONDS = 120;
 const MAX_STDERR_CHARS = 20_000;
+/** The grader keeps the events in memory. */
+const MAX_EVENT_BYTES = 32e6;
 
 export class WatchedProcess {
   readonly child: ChildProcess;
@@ -23,7 +25,7 @@ export class WatchedProcess {
   private readonly closed: Promise<void>;
 
   constructor(entryPoint: string, args: readonly string[], options: Pick<ForkOptions, 'cwd' | 'env' | 'execArgv'>) {
-    this.child = fork(entryPoint, args, { ...options, stdio: ['ignore', 'ignore', 'pipe', 'ipc', 'pipe'] });
+    this.child = fork(entryPoint, args, { ...options, stdio: ['ignore', 'ignore', 'pipe', 'ipc', 'pipe', 'pipe'] });
     this.closed = new Promise((resolve, reject) => {
       this.child.once('error', reject);
       this.child.once('close', () => resolve());
@@ -35,10 +37,10 @@ export class WatchedProcess {
 
   /**
    * Resolves when the process has exited. It must start its monitor, now or after a message.
-   * @param onReport called about ten times a second
+   * @param onEvent receives each line of `EVENTS_FD`
    * @throws {NotGradedError} if the system does not let the process run
    */
-  async watch(onReport: () => void = () => {}): Promise<void> {
+  async watch(onEvent: (line: string) => void = () => {}): Promise<void> {
     let silentSeconds = 0;
     const timer = setInterval(() => {
       if (++silentSeconds > STALL_SECONDS) this.kill();
@@ -47,9 +49,17 @@ export class WatchedProcess {
       if (!this.child.killed) silentSeconds = 0;
       if (line === 'hang') this.hasHung = true;
       else this.peakMb = Math.max(this.peakMb, Number(line));
-      onReport();
+    });
+    let eventBytes = 0;
+    const events = this.child.stdio.at(EVENTS_FD) as Readable;
+    createInterface({ input: events }).on('line', onEvent);
+    events.on('data', ({ length }: Buffer) => {
+      eventBytes += length;
+      if (eventBytes > MAX_EVENT_BYTES) this.kill();
     });
     await this.closed.finally(() => clearInterval(timer));
+    // Ctrl-C reaches this process too, and may end it before the grader hears of it.
+    if (this.child.signalCode === 'SIGINT') throw new NotGradedError('the run was interrupted');
     if (silentSeconds <= STALL_SECONDS) return;
     throw new NotGradedError(
       `the grader's process did not run for ${STALL_SECONDS} seconds, because it was suspended or the machine is overloaded`,

@@ -11,8 +11,8 @@ import { findGaps } from '../generate/gaps.js';
 import { type Lab, LabError, projectWorkspace, readText, type Workspace } from '../project.node.js';
 import { CheckRunner } from '../sandbox/check-runner.node.js';
 import type { VerifyCache } from './cache.node.js';
-import { bundleChecks } from './check-bundle.node.js';
 import { baseAnswer } from './known-answers.node.js';
+import { bundleForShortRuns } from './short-runs.node.js';
 import { sourcesOf, type Verdict } from './verify-lab.node.js';
 
 /** Cached, and shown on the lab's page. */
@@ -75,7 +75,7 @@ async function mutate(
   const learnerFile = workspace.learnerFile(lab);
   const { text, mutants } = await instrumentGaps(learnerFile, reference);
   writeFileSync(learnerFile, text);
-  const program = await bundleChecks(workspace, lab, []);
+  const program = await bundleForShortRuns(workspace, lab);
   const runner = new CheckRunner(workspace, lab, [], { program });
   const loaded = new Set<string>();
 

@@ -16,10 +16,10 @@ import { type Lab, projectWorkspace, readText, type Workspace } from '../project
 import { CheckRunner, type RunnerOptions } from '../sandbox/check-runner.node.js';
 import { dropInAnswers } from './answer-types.node.js';
 import type { VerifyCache } from './cache.node.js';
-import { bundleChecks } from './check-bundle.node.js';
 import { checkExpectation, type Expectation, type VerifyCase } from './expectations.js';
 import { baseAnswer, readRightAnswers, readStepAnswers, readWrongAnswers } from './known-answers.node.js';
 import { type Depth, selectChecks } from './select-checks.js';
+import { bundleForShortRuns } from './short-runs.node.js';
 
 export interface Verdict {
   readonly name: string;
@@ -60,7 +60,7 @@ export async function verifyLab(
   if (cases.length === 0) return;
 
   const texts = cases.map(({ text }) => text);
-  const program = await bundleChecks(workspace, lab, texts);
+  const program = await bundleForShortRuns(workspace, lab);
   const dropIns = dropInAnswers(workspace, lab, texts);
   const fullCheck = async (): Promise<BlockingError | null> => checkTypes(workspace, lab, []);
   // One answer takes no shortcuts: it is graded exactly like a learner's file, which is slower than with the bundle.
@@ -69,7 +69,7 @@ export async function verifyLab(
     const options: RunnerOptions =
       each.name === likeALearners
         ? { checkTypes: fullCheck }
-        : { program, isTrusted: depth === 'quick', checkTypes: dropIns.has(each.text) ? async () => null : fullCheck };
+        : { program, checkTypes: dropIns.has(each.text) ? async () => null : fullCheck };
     const runner = new CheckRunner(workspace, lab, [], options);
     onVerdict(await verifyCase(each, workspace, lab, runner, settings).finally(() => runner.close()));
   }
