@@ -201,7 +201,7 @@ describeSite('a lab in the browser', (site) => {
       await runChecks(page);
       expect(await page.locator('[data-row="Got"]').textContent()).toContain('1:1 is lost');
       expect(await page.locator('[data-violations]').count()).toBe(0);
-      await button(page.locator('[data-gap="step-2"]'), 'Hint 1 of 2').click();
+      await button(page.locator('[data-gap="step-2"]'), 'Hint 1 of 3').click();
       await button(page, 'Watch this run').click();
       await page.locator('[data-player]').waitFor();
       await button(page, /^Simulate/).click();
