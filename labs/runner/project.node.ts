@@ -9,12 +9,12 @@
  *
  * A workspace is a directory with this layout: the project itself, or a temporary copy in which a file is graded.
  */
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
-import { copyTree, removeTree } from '#runtime/node/file-tree.node.js';
+import { copyTree } from '#runtime/node/file-tree.node.js';
+import { createTempDirectory, removeTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { type LabManifest, labModuleOf } from './manifest.js';
 
 export const projectRoot = resolve(fileURLToPath(new URL('../..', import.meta.url)));
@@ -131,15 +131,9 @@ export const PROGRESS_DIR = '.progress';
  * copied, and learners' files are left out.
  */
 export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspace & Disposable {
+  const directory = createTempDirectory();
   // Stack traces name real paths, and the temporary directory of macOS is behind a symbolic link.
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'zoowalk-lab-')));
-  const remove = (): void => {
-    process.off('exit', remove);
-    // On Windows, a directory cannot be removed until the killed processes that ran in it are gone.
-    removeTree(root, 10);
-  };
-  // `process.exit` skips disposal.
-  process.on('exit', remove);
+  const root = realpathSync(directory);
   const source = new Workspace(from);
   const learnerFiles = new Set(labs.map((lab) => source.learnerFile(lab)));
   for (const name of COPIED_PATHS) {
@@ -154,7 +148,8 @@ export function copyWorkspace(labs: readonly Lab[], from = projectRoot): Workspa
       copyTree(join(from, name), join(root, name));
     }
   }
-  return Object.assign(new Workspace(root), { [Symbol.dispose]: remove });
+  // On Windows, a directory cannot be removed until the killed processes that ran in it are gone.
+  return Object.assign(new Workspace(root), { [Symbol.dispose]: () => removeTempDirectory(directory, 10) });
 }
 
 /** A text file with LF line endings and no byte order mark, however it was saved. */

@@ -19,9 +19,9 @@ export function createTempDirectory(parent: string = tmpdir()): string {
 }
 
 /** Does nothing unless `createTempDirectory` created the directory. */
-export function removeTempDirectory(directory: string): void {
+export function removeTempDirectory(directory: string, retries: number = 0): void {
   if (!directories.delete(directory)) return;
-  removeTree(directory);
+  removeTree(directory, retries);
   if (directories.size === 0) removeExitHandler();
 }
 
