@@ -78,12 +78,14 @@ function monitorMain(require: NodeJS.Require, beforeKill: () => Promise<void>): 
     report(residentMb());
     if (Atomics.load(state, slots.isOverLimit) === 0) checkCpuTime();
   }, INTERVAL_MS);
-  setInterval(() => {
+  if (Number.isFinite(residentLimitMb)) setInterval(checkMemory, MEMORY_INTERVAL_MS);
+
+  function checkMemory(): void {
     const usedMb = residentMb();
     if (usedMb <= residentLimitMb) return;
     report(usedMb);
     kill();
-  }, MEMORY_INTERVAL_MS);
+  }
 
   function checkCpuTime(): void {
     const { user, system } = process.cpuUsage();
