@@ -109,7 +109,7 @@ export class TypeRules {
     const allowed = [...new Set([...starterImports, ...LAB_LIBRARY])];
     const { imports, forbidden } = findUsages(this.ts, text);
     const refuse = (title: string, usages: readonly Usage[], explain: (name: string) => string): TypeViolation => {
-      const distinct = usages.filter(({ name }, index) => usages.findIndex((each) => each.name === name) === index);
+      const distinct = [...Map.groupBy(usages, ({ name }) => name).values()].map(([first]) => first as Usage);
       const problems = distinct.slice(0, MAX_REFUSED).map(({ name, start, length }) => {
         const span = spanOf(root, { fileName: learnerFile, text }, start, length);
         return { message: explain(name), span };
