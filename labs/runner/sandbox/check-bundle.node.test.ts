@@ -17,6 +17,7 @@ const labs = await loadLabs();
 const lab = findLab(labs, '11');
 const workspace = copyWorkspace(labs);
 const reference = readText(workspace.referenceFile(lab));
+writeFileSync(workspace.learnerFile(lab), reference);
 const program = await bundleChecks(workspace, lab);
 const runner = new CheckRunner(workspace, lab, [], { program, cpuLimitsMs: { check: 2000 } });
 afterAll(() => {
