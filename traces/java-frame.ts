@@ -45,9 +45,6 @@ export function frameName({ className, method }: JavaFrame): string {
   return `${className.slice(className.lastIndexOf('.') + 1).replaceAll('$', '.')}.${method}`;
 }
 
-/** @param name `Class.method`, with or without the enclosing classes */
-export const isFrameOf = (frame: JavaFrame, name: string): boolean => `.${frameName(frame)}`.endsWith(`.${name}`);
-
 /** The path in a sources jar. */
 export const sourcePath = ({ className }: JavaFrame): string =>
   `${className.replace(/\$.*/, '').replaceAll('.', '/')}.java`;

@@ -15,12 +15,18 @@ const QUICK_SCENARIOS = ['zab-recovery', 'stale-ack', 'first-request', 'lock'];
 const methodsOf = ({ steps }: Trace) => steps.map(({ apache }) => apache?.stack[0].name);
 const linesOf = ({ steps }: Trace) => steps.map(({ apache }) => apache?.stack[0].url);
 
+/** Up to the leader's `processAck`, because timing decides whether its own ACK or a follower's completes a quorum. */
+const ourStacksOf = ({ steps }: Trace) =>
+  steps.map(({ ours }) => ours?.stack.join(' ').replace(/(?<=LeaderZooKeeperServer\.processAck) .*/, ''));
+
 describeWithPeers([peers.apacheServer, peers.curator], 'real servers', () => {
   test.each(isExhaustive ? scenarioNames() : QUICK_SCENARIOS)('take the steps of %s', async (name) => {
     const [scenario, recorded] = [await loadScenario(name), loadTrace(name)];
     const live = joinTrace(name, scenario, await recordScenario(scenario, { timeoutMs: HANG_TIMEOUT_MS }));
     const placesOf = live.versions.ZooKeeper === recorded.versions.ZooKeeper ? linesOf : methodsOf;
-    expect(placesOf(live), `run: npm run trace ${name} -- --save`).toEqual(placesOf(recorded));
+    const advice = `run: npm run trace ${name} -- --save`;
+    expect(placesOf(live), advice).toEqual(placesOf(recorded));
+    expect(ourStacksOf(live), advice).toEqual(ourStacksOf(recorded));
     if (name === 'stale-ack') proves('ZB-38');
   });
 });

@@ -3,13 +3,11 @@ import { Command, Option } from 'commander';
 import { integerBetween, parseSeconds } from '#runtime/node/option-parsers.node.js';
 import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import { formatTable } from '#runtime/table.js';
-import { createClassArchive } from '#tests/peers/java.node.js';
-import { assertJdkInstalled } from '#tests/peers/jdk.node.js';
-import { resolveJavaPeers } from '#tests/peers/maven.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import { exitOnInterrupt } from '#tests/processes/exit-on-interrupt.node.js';
 import { terminalTheme } from '../labs/runner/report/terminal.node.js';
 import { debugScenario, defaultTarget } from './apache/debug.node.js';
+import { prepareJava } from './apache/launcher.node.js';
 import { chapterFolderOf, loadScenario, loadTour, loadTrace, saveRecording, scenarioNames } from './catalog.node.js';
 import { checkoutReader, sourcesJarReader } from './java-sources.node.js';
 import type { Recording } from './recording.js';
@@ -135,11 +133,4 @@ async function debug(name: string, { debug: chosen, port }: Options): Promise<vo
 
 function record(scenario: Scenario, { timeout, jitter = false }: Options): Promise<Recording> {
   return recordScenario(scenario, { timeoutMs: timeout * 1000, jitter }, progress);
-}
-
-/** The reader's own distribution needs no Maven. */
-async function prepareJava(): Promise<void> {
-  if (process.env.ZOOWALK_APACHE_HOME) return assertJdkInstalled();
-  resolveJavaPeers();
-  await createClassArchive();
 }

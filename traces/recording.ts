@@ -10,6 +10,8 @@ export interface Recording {
 
 export interface RecordedStep {
   readonly on: string;
+  /** What was asked: `probesOf` in trace.ts. */
+  readonly probes: string;
   readonly apache: ApacheObservation | null;
   readonly ours: ZoowalkObservation | null;
 }

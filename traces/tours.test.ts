@@ -5,8 +5,9 @@ import { expect, test } from 'vitest';
 import { chapterPages } from '#tests/harness/chapter-text.node.js';
 import { chaptersDirectory } from '#tests/harness/facts.node.js';
 import { PROJECTS } from '../scripts/apache-links/projects.js';
-import { loadScenario, loadTrace, scenarioNames } from './catalog.node.js';
+import { loadScenario, loadTour, loadTrace, scenarioNames } from './catalog.node.js';
 import { loadTourTrace } from './site-data.node.js';
+import { joinTrace } from './trace.js';
 
 /** Its tour is of Jute's compiler, which runs when ZooKeeper is built. */
 const BUILD_TIME_TOUR = '05-jute/tour.mdx';
@@ -48,4 +49,17 @@ test.each(scenarioNames())('the scenario %s is complete', async (name) => {
     differing.filter(({ difference }) => !difference).map(({ caption }) => caption),
     'say why the two differ',
   ).toEqual([]);
+});
+
+test.each([
+  ['apache', { show: { zxid: 'lastCommitted' } }],
+  ['apache', { calls: 'Leader.inform' }],
+  ['ours', { show: { zxid: 'ackedZxid' } }],
+  ['ours', { calls: 'hasQuorumAck' }],
+] as const)('a recording is refused after an edit of the probe in %s: %o', (side, edit) => {
+  const name = 'truncated-commit';
+  const tour = loadTour(name);
+  const recording = JSON.parse(readFileSync(new URL(`recorded/${name}.json`, import.meta.url), 'utf8'));
+  const steps = tour.steps.map((step, index) => (index === 0 ? { ...step, [side]: { ...step[side], ...edit } } : step));
+  expect(() => joinTrace(name, { ...tour, steps }, recording)).toThrow(`step 1; run: npm run trace ${name} -- --save`);
 });

@@ -1,5 +1,5 @@
 /** Joins a tour with a recording of it. The result is plain data, which the terminal and the site's player draw. */
-import { frameName, frameUrl, isFrameOf, type JavaFrame, parseFrame, type Versions } from './java-frame.js';
+import { frameName, frameUrl, type JavaFrame, parseFrame, type Versions } from './java-frame.js';
 import type { ApacheObservation, RecordedStep, Recording, ZoowalkObservation } from './recording.js';
 import { type ThreadName, threadNameOf } from './threads.js';
 import type { ApacheProbe, Handoff, Question, Step, Tour, ZoowalkProbe } from './tour.js';
@@ -101,18 +101,27 @@ function joinApache(
   };
 }
 
+/** Where a step stops, and what it reads there. A recording is valid only for the same text. */
+export function probesOf({ apache, ours, question }: Step): string {
+  const parts = [
+    ...(apache ? [apache.at, apache.calls, apache.reads, apache.writes, ...Object.values(apache.show ?? {})] : []),
+    question?.print,
+    ...(ours ? [ours.at, ours.calls, ours.before, ...Object.values(ours.show ?? {})] : []),
+  ];
+  return parts.map((part) => part ?? '').join('|');
+}
+
 function isRecordingOf(step: Step, recorded: RecordedStep | undefined): boolean {
-  if (recorded?.on !== step.on) return false;
+  if (recorded?.on !== step.on || recorded.probes !== probesOf(step)) return false;
   const { apache, ours } = recorded;
   return (
-    (step.question !== undefined) === (apache?.printed !== undefined) &&
     (step.apache && apache ? isApacheRecordingOf(step.apache, apache) : step.apache === apache) &&
     (step.ours && ours ? hasValuesOf(step.ours, ours.values) : step.ours === ours)
   );
 }
 
-function isApacheRecordingOf(probe: ApacheProbe, { thread, stack, values }: ApacheObservation): boolean {
-  return isFrameOf(parseFrame(stack[0] ?? ''), probe.at) && isThreadOf(probe, thread) && hasValuesOf(probe, values);
+function isApacheRecordingOf(probe: ApacheProbe, { thread, values }: ApacheObservation): boolean {
+  return isThreadOf(probe, thread) && hasValuesOf(probe, values);
 }
 
 export function isThreadOf(probe: ApacheProbe, javaThread: string): boolean {

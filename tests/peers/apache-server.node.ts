@@ -35,6 +35,10 @@ export interface ApacheServerOptions {
   readonly javaOptions?: readonly string[];
   /** Jars and directories to add to the class path. */
   readonly classPath?: readonly string[];
+  /** A directory of classes that replace those in the jars. */
+  readonly patchedClasses?: string;
+  /** It is appended to, and kept. Default: a temporary file. */
+  readonly logFile?: string;
   readonly logLevel?: 'error' | 'warn' | 'info' | 'debug';
   /** An `-agentlib` option, for a debugger. */
   readonly agentOption?: string;
@@ -88,7 +92,7 @@ async function startOnce(options: ApacheServerOptions, port: number): Promise<Ap
   const directory = createTempDirectory();
   const dataDir = options.dataDir ?? join(directory, 'data');
   const configFile = options.configFile ?? join(directory, 'zoo.cfg');
-  const logFile = join(directory, 'server.log');
+  const logFile = options.logFile ?? join(directory, 'server.log');
   writeConfigFiles(options, { dataDir, configFile, port });
 
   const log = openSync(logFile, 'a');
@@ -169,9 +173,14 @@ function javaArguments(options: ApacheServerOptions, configFile: string): string
 /** A test's server handles few requests, so most of the code that the JVM would compile never pays that back. */
 const COMPILE_LATER = '-XX:CompileThresholdScaling=5';
 
-function runtimeOptions({ release = 'main', javaOptions, classPath = [] }: ApacheServerOptions): string[] {
-  if (release === 'main' && javaOptions === undefined) return [COMPILE_LATER, ...jvmOptions(classPath)];
-  const jars = release === 'main' ? mainJars() : oldestJars();
+function runtimeOptions({
+  release = 'main',
+  javaOptions,
+  classPath = [],
+  patchedClasses,
+}: ApacheServerOptions): string[] {
+  if (release === 'main' && !javaOptions && !patchedClasses) return [COMPILE_LATER, ...jvmOptions(classPath)];
+  const jars = [...(patchedClasses ? [patchedClasses] : []), ...(release === 'main' ? mainJars() : oldestJars())];
   return [...(javaOptions ?? [COMPILE_LATER, ...FAST_STARTUP_OPTIONS]), ...classPathOptions([...jars, ...classPath])];
 }
 

@@ -14,6 +14,8 @@ export type Direction = 'toTarget' | 'fromTarget';
 export interface Tap {
   /** Called before the bytes are delivered, so closing the connection from here drops them. */
   onData(direction: Direction, bytes: Buffer): void;
+  /** Divides a chunk, so that `onData` can block its direction between two pieces. */
+  split?(bytes: Buffer): readonly Buffer[];
   /** Called for each of the two sockets. */
   onClose?(): void;
 }
@@ -44,6 +46,7 @@ export class TcpProxy implements AsyncDisposable {
   private readonly sockets = new Set<Socket>();
   /** For each blocked direction, the deliveries that run when it is unblocked. At most one chunk per connection. */
   private readonly held = new Map<Direction, (() => void)[]>();
+  private readonly abandoned = new WeakSet<Socket>();
   private isDropping = false;
 
   private constructor(port: number, targetPort: number, options: TcpProxyOptions) {
@@ -65,6 +68,11 @@ export class TcpProxy implements AsyncDisposable {
   closeConnections(): void {
     this.interferences += Math.ceil(this.sockets.size / 2);
     for (const socket of this.sockets) socket.destroy();
+  }
+
+  /** Closes the ends of those who connected. The target is not told. */
+  abandonConnections(): void {
+    for (const socket of this.sockets) if (socket.localPort === this.port) this.abandoned.add(socket.destroy());
   }
 
   /** Closes all connections, and closes each new one right after accepting it, as a service mesh without a backend does. */
@@ -121,16 +129,18 @@ export class TcpProxy implements AsyncDisposable {
     from.on('data', (chunk: Buffer) => {
       const bytes = needsRewrite ? this.rewriteFirstChunk(chunk) : chunk;
       needsRewrite = false;
-      tap?.onData(direction, bytes);
-      if (this.held.has(direction)) this.interferences++;
-      from.pause();
-      const delayMs = direction === 'fromTarget' ? (1000 * bytes.length) / this.bytesPerSecondFromTarget : 0;
-      const resume = (): unknown => (delayMs === 0 ? from.resume() : setTimeout(() => from.resume(), delayMs));
-      this.deliver(direction, () => to.write(bytes, resume));
+      for (const piece of tap?.split?.(bytes) ?? [bytes]) {
+        tap?.onData(direction, piece);
+        if (this.held.has(direction)) this.interferences++;
+        from.pause();
+        const delayMs = direction === 'fromTarget' ? (1000 * piece.length) / this.bytesPerSecondFromTarget : 0;
+        const resume = (): unknown => (delayMs === 0 ? from.resume() : setTimeout(() => from.resume(), delayMs));
+        this.deliver(direction, () => to.write(piece, resume));
+      }
     });
     from.once('close', () => {
       tap?.onClose?.();
-      this.deliver(direction, () => to.destroySoon());
+      if (!this.abandoned.has(from)) this.deliver(direction, () => to.destroySoon());
     });
   }
 

@@ -9,7 +9,7 @@ import { RealStage } from '../run/real-stage.node.js';
 import type { Scenario } from '../scenario.js';
 import { withoutBackticks } from '../terminal/format-trace.js';
 import type { LinkedFrame, Trace } from '../trace.js';
-import { apacheLauncher, FSYNC_METHOD } from './launcher.node.js';
+import { apacheLauncher, STALL_METHODS } from './launcher.node.js';
 
 export interface DebugOptions {
   /** The process that gets `port`, and waits for the debugger if it starts during the steps. */
@@ -59,16 +59,16 @@ export async function debugScenario(scenario: Scenario, trace: Trace, options: D
       if (await runInJdb(ports.get(name) as number, 'suspend', /All threads suspended/)) return;
       await ask(`${name} must hang now. Suspend all its threads in your debugger (jdb: suspend), and press Enter.`);
     },
-    async stallDisk(name) {
-      const command = `stop thread in ${FSYNC_METHOD}`;
+    async stall(name, part) {
+      const command = `stop thread in ${STALL_METHODS[part]}`;
       const jdb = await runInJdb(ports.get(name) as number, command, /Set breakpoint/);
       // A JVM resumes its threads when the debugger leaves.
       if (jdb) return () => jdb.sendLine('exit');
       await ask(
-        `The disk of ${name} must stall now. Set a breakpoint that suspends only its own thread (jdb: ${command}), and press Enter.`,
+        `The ${part} of ${name} must stall now. Set a breakpoint that suspends only its own thread (jdb: ${command}), and press Enter.`,
       );
       return () =>
-        ask(`The disk of ${name} must recover now. Remove that breakpoint, resume its thread, and press Enter.`);
+        ask(`The ${part} of ${name} must recover now. Remove that breakpoint, resume its thread, and press Enter.`);
     },
     async record(running) {
       isRecording = true;

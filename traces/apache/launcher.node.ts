@@ -1,19 +1,25 @@
-/** Starts unmodified Apache servers and shells, each with a debugger agent. */
+/** Starts Apache's servers and shells, each with a debugger agent. */
 import { fileURLToPath } from 'node:url';
-import { startApacheServer } from '#tests/peers/apache-server.node.js';
-import { jvmOptions, runJava } from '#tests/peers/java.node.js';
+import { type ApacheServerOptions, startApacheServer } from '#tests/peers/apache-server.node.js';
+import { createClassArchive, jvmOptions, runJava } from '#tests/peers/java.node.js';
+import { assertJdkInstalled } from '#tests/peers/jdk.node.js';
+import { resolveJavaPeers } from '#tests/peers/maven.node.js';
 import { assertInstalled, javaBinary, peers } from '#tests/peers/peers.node.js';
 import { spawnInteractive } from '#tests/processes/interactive-process.node.js';
 import { type Launcher, PATIENCE_MS } from '../run/real-stage.node.js';
+import type { SlowPart } from '../run/stage.js';
 import type { Scenario } from '../scenario.js';
 
-export interface Debugger extends Pick<Launcher, 'record' | 'pause' | 'stallDisk'> {
+export interface Debugger extends Pick<Launcher, 'record' | 'pause' | 'stall'> {
   /** @returns the `-agentlib` option for a process that is about to start */
   agentOption(process: string): Promise<string>;
 }
 
-/** A debugger stalls a server's disk by holding its thread here, with the log's lock, as during a slow fsync. */
-export const FSYNC_METHOD: string = 'org.apache.zookeeper.server.persistence.FileTxnLog.commit';
+/** A debugger stalls a part of a server by holding its thread here. The first has the log's lock, as during a slow fsync. */
+export const STALL_METHODS: Readonly<Record<SlowPart, string>> = {
+  disk: 'org.apache.zookeeper.server.persistence.FileTxnLog.commit',
+  'commit thread': 'org.apache.zookeeper.server.quorum.CommitProcessor.processWrite',
+};
 
 const RECIPE_CLIENT = fileURLToPath(new URL('../clients/RecipeClient.java', import.meta.url));
 
@@ -28,7 +34,20 @@ const PROPERTIES = {
 
 const INVOKE_MBEANS = fileURLToPath(new URL('./InvokeMBeans.java', import.meta.url));
 
-export function apacheLauncher({ properties }: Scenario, { agentOption, ...controls }: Debugger): Launcher {
+/** Downloads what is missing. The reader's own distribution needs no Maven. */
+export async function prepareJava(): Promise<void> {
+  if (process.env.ZOOWALK_APACHE_HOME) return assertJdkInstalled();
+  resolveJavaPeers();
+  await createClassArchive();
+}
+
+export type ServerOptionsOf = (name: string) => ApacheServerOptions;
+
+export function apacheLauncher(
+  { properties }: Scenario,
+  { agentOption, ...controls }: Debugger,
+  serverOptionsOf?: ServerOptionsOf,
+): Launcher {
   return {
     isApache: true,
     ...controls,
@@ -41,6 +60,7 @@ export function apacheLauncher({ properties }: Scenario, { agentOption, ...contr
     startServer: async (name, files) =>
       startApacheServer({
         ...files,
+        ...serverOptionsOf?.(name),
         ready: 'spawned',
         properties: { ...PROPERTIES, ...properties },
         agentOption: await agentOption(name),

@@ -4,7 +4,7 @@ import { deferred } from '#runtime/deferred.js';
 import type { ApacheObservation } from '../recording.js';
 import { RealStage } from '../run/real-stage.node.js';
 import type { Scenario } from '../scenario.js';
-import { apacheLauncher, FSYNC_METHOD } from './launcher.node.js';
+import { apacheLauncher, type Debugger, type ServerOptionsOf, STALL_METHODS } from './launcher.node.js';
 import { type Hit, pathsOf, StepMatcher } from './step-matcher.js';
 import { Tracer } from './tracer.node.js';
 
@@ -13,11 +13,12 @@ export interface TraceOptions {
   readonly timeoutMs: number;
   /** Delays threads at random, which exposes a step that follows the previous one only by luck. */
   readonly jitter?: boolean;
+  readonly serverOptionsOf?: ServerOptionsOf;
 }
 
 const JITTER_MS = 300;
 /** The other probes have the indexes of their steps. */
-const FSYNC_PROBE = -1;
+const STALL_PROBE = -1;
 
 /**
  * @returns an observation for each step; null where Apache has none
@@ -26,27 +27,28 @@ const FSYNC_PROBE = -1;
 export async function traceApache(scenario: Scenario, options: TraceOptions): Promise<(ApacheObservation | null)[]> {
   const { steps } = scenario;
   const matcher = new StepMatcher(steps, (hit) => tracer.resume(hit));
-  const diskStalls = new Map<string, Promise<void>>();
+  const stalls = new Map<string, Promise<void>>();
   const onHit = async (hit: Hit): Promise<void> => {
-    if (hit.readings.some(({ probe }) => probe === FSYNC_PROBE)) await diskStalls.get(hit.on);
+    if (hit.readings.some(({ probe }) => probe === STALL_PROBE)) await stalls.get(hit.on);
     matcher.onHit(hit);
   };
   const onDelayedHit = (hit: Hit): void => void delay(Math.random() ** 4 * JITTER_MS, hit).then(onHit);
   await using tracer = new Tracer(options.jitter ? onDelayedHit : onHit);
-  const launcher = apacheLauncher(scenario, {
+  const controls: Debugger = {
     agentOption: (process) => tracer.agentOption(process),
     pause: (process) => tracer.suspend(process),
-    async stallDisk(process) {
+    async stall(process, part) {
       const { promise, resolve } = deferred();
-      diskStalls.set(process, promise);
-      await tracer.addProbe(FSYNC_PROBE, { at: FSYNC_METHOD, thread: 'sync' }, []);
+      stalls.set(process, promise);
+      await tracer.addProbe(STALL_PROBE, { at: STALL_METHODS[part] }, []);
       return resolve;
     },
     async record() {
       for (const [index, step] of steps.entries())
         if (step.apache) await tracer.addProbe(index, step.apache, pathsOf(step));
     },
-  });
+  };
+  const launcher = apacheLauncher(scenario, controls, options.serverOptionsOf);
   await using stage = await RealStage.create(scenario, launcher, options.timeoutMs);
   try {
     await scenario.run(stage);

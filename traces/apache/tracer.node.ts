@@ -48,7 +48,11 @@ export class Tracer implements AsyncDisposable {
   }
 
   /** Adds a probe to all current and future JVMs. */
-  async addProbe(id: number, { at, calls = at, reads, writes }: ApacheProbe, paths: readonly string[]): Promise<void> {
+  async addProbe(
+    id: number,
+    { at, calls = at, reads, writes }: Omit<ApacheProbe, 'thread'>,
+    paths: readonly string[],
+  ): Promise<void> {
     const trigger = reads ? ['reads', reads] : writes ? ['writes', writes] : ['calls', calls];
     await this.ask('probe', String(id), at, ...trigger, ...paths);
   }

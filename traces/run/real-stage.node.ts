@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { freePort } from '#runtime/node/free-port.node.js';
+import { RealLog } from '#runtime/node/real-log.node.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
@@ -11,7 +12,7 @@ import type { InteractiveProcess } from '#tests/processes/interactive-process.no
 import { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
 import type { Scenario } from '../scenario.js';
 import { ProxiedLink } from './proxied-link.node.js';
-import type { Client, ClientOptions, EndStall, Link, RecipeClient, Stage } from './stage.js';
+import type { Client, ClientOptions, EndStall, Link, RecipeClient, SlowPart, Stage } from './stage.js';
 
 /** Starts the processes of one implementation. */
 export interface Launcher {
@@ -26,7 +27,7 @@ export interface Launcher {
   record(running: readonly string[]): Promise<void>;
   /** Suspends all threads of a server. Windows has no SIGSTOP, so that is left to whatever traces the server. */
   pause(name: string): Promise<void>;
-  stallDisk(name: string): Promise<EndStall>;
+  stall(name: string, part: SlowPart): Promise<EndStall>;
 }
 
 export interface ServerProcess extends AsyncDisposable {
@@ -44,6 +45,8 @@ export interface ServerFiles {
 }
 
 const HOST = '127.0.0.1';
+/** Scripts break connections on purpose. */
+const SILENT_LOG = new RealLog({ write: () => {} });
 const TICK_TIME_MS = 2000;
 /** A day, so that neither a slow machine nor a reader at a breakpoint ends a session or dissolves a quorum. */
 export const PATIENCE_MS = 86_400_000;
@@ -145,8 +148,8 @@ export class RealStage implements Stage, AsyncDisposable {
     return this.launcher.pause(nameOf(id));
   }
 
-  stallDisk(id: number): Promise<EndStall> {
-    return this.launcher.stallDisk(nameOf(id));
+  stall(id: number, part: SlowPart): Promise<EndStall> {
+    return this.launcher.stall(nameOf(id), part);
   }
 
   async link(followerId: number, leaderId: number): Promise<Link> {
@@ -191,7 +194,10 @@ export class RealStage implements Stage, AsyncDisposable {
 
   private async drive(name: string, shell: InteractiveProcess): Promise<Client> {
     this.running.set(name, shell);
-    const waitFor = (pattern: RegExp): Promise<string> => shell.waitFor(pattern, this.timeoutMs);
+    const waitFor = (pattern: RegExp): Promise<string> =>
+      shell.waitFor(pattern, this.timeoutMs).catch((error: Error) => {
+        throw this.crash ?? new Error(`${name} got no reply\n${error.message}`);
+      });
     // Without a terminal, a shell prints no prompt. It answers `version` by itself, once the previous command has ended.
     const untilIdle = (): Promise<string> => {
       shell.sendLine('version');
@@ -214,7 +220,7 @@ export class RealStage implements Stage, AsyncDisposable {
       connectTimeoutMs: this.timeoutMs,
       requestTimeoutMs: this.timeoutMs,
     };
-    const session = await connect(this.ensemble.connectStringOf(id), limits);
+    const session = await connect(this.ensemble.connectStringOf(id), { ...limits, log: SILENT_LOG });
     // Its server is killed at the same time, so the close does not wait for a reply.
     const abandon = (): Promise<void> => session.close({ signal: AbortSignal.abort() });
     this.running.set(`session ${session.sessionId}`, { [Symbol.asyncDispose]: abandon });

@@ -4,6 +4,7 @@ import { type TraceOptions, traceApache } from '../apache/trace-apache.node.js';
 import type { Versions } from '../java-frame.js';
 import type { Recording } from '../recording.js';
 import type { Scenario } from '../scenario.js';
+import { probesOf } from '../trace.js';
 import { traceZoowalk } from '../zoowalk/trace-zoowalk.node.js';
 
 export async function recordScenario(
@@ -16,8 +17,9 @@ export async function recordScenario(
   const ours = await traceZoowalk(scenario, options.timeoutMs);
   onProgress(`Tracing Apache ZooKeeper ${versions.ZooKeeper}`);
   const apache = await traceApache(scenario, options);
-  const steps = scenario.steps.map(({ on }, index) => ({
-    on,
+  const steps = scenario.steps.map((step, index) => ({
+    on: step.on,
+    probes: probesOf(step),
     apache: apache[index] ?? null,
     ours: ours[index] ?? null,
   }));

@@ -19,8 +19,7 @@ export interface Stage {
   kill(process: number | string): Promise<void>;
   /** Suspends a server until it is killed. Its connections stay open. */
   pause(id: number): Promise<void>;
-  /** Keeps a server's next log entries from becoming durable, as a slow disk would. */
-  stallDisk(id: number): Promise<EndStall>;
+  stall(id: number, part: SlowPart): Promise<EndStall>;
   /** Routes a follower's connections to this leader through a proxy. Call it before the follower starts. */
   link(followerId: number, leaderId: number): Promise<Link>;
 
@@ -42,16 +41,25 @@ export interface Stage {
   until(description: string, condition: () => boolean | Promise<boolean>): Promise<void>;
 }
 
+/**
+ * A stalled `disk` keeps the next log entries from becoming durable. A stalled `commit thread` keeps committed writes from
+ * being applied. Zoowalk has no such thread, so nothing stalls there.
+ */
+export type SlowPart = 'disk' | 'commit thread';
+
 export type EndStall = () => Promise<void> | void;
 
 /** A follower's connection to its leader. Votes use other connections, and are not affected. */
 export interface Link {
   /** Holds back what the leader sends, starting with this packet. The connection stays open. */
   stallAt(packet: PacketHeader): void;
-  /** Waits until either end has sent the packet since the last `disconnect`, even if it is held back. */
+  /** Whether either end has sent the packet since the last `disconnect`, even if it is held back. */
+  hasSent(packet: PacketHeader): boolean;
   untilSent(packet: PacketHeader): Promise<void>;
   /** Closes the connection, and loses what was held back. The follower can connect again. */
   disconnect(): void;
+  /** Like `disconnect`, but the leader's end stays open, as it does if the network loses the FIN. */
+  disconnectUnnoticed(): void;
 }
 
 export interface PacketHeader {

@@ -26,7 +26,7 @@ setInterval(() => {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 }, POLL_MS).unref();
 
-// The disk stalls while the file of `Stage.stallDisk` exists. Holding fsyncs would not do: a write can be durable by itself.
+// The disk stalls while the file of `Stage.stall` exists. Holding fsyncs would not do: a write can be durable by itself.
 const { write } = fs;
 Object.assign(fs, {
   write(...args: Parameters<typeof write>): void {

@@ -69,7 +69,8 @@ function zoowalkLauncher({ properties = {}, steps }: Scenario, program: string, 
       writeFileSync(pauseFileOf(name), '');
       await eventually(`${name} is paused`, () => !existsSync(pauseFileOf(name)));
     },
-    async stallDisk(name) {
+    async stall(name, part) {
+      if (part === 'commit thread') return () => {};
       writeFileSync(stallFileOf(name), '');
       return () => unlinkSync(stallFileOf(name));
     },
