@@ -88,5 +88,6 @@ export const testsOfChecks: readonly string[] = [
   'tests/{differential,harness}/*.test.ts',
   'labs/runner/verify/*.node.test.ts',
   'labs/runner/bench/noise.node.test.ts',
+  'traces/exercise/*.node.test.ts',
   'scripts/lint-rules.test.ts',
 ];

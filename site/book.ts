@@ -170,6 +170,7 @@ export const appendices: readonly string[] = [
   'site/the-simulator.md',
   'site/debugging-apache-zookeeper.md',
   'site/famous-bugs.mdx',
+  'site/fix-apache.md',
   questionsPage,
 ];
 
