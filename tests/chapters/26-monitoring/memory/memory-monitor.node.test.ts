@@ -43,9 +43,10 @@ test('a filling heap causes a warning, and a restart with too small a heap exits
 
   // The default young generation can overflow this heap between two measurements, so V8 may abort after the advice.
   await expect(start(32, 'full')).rejects.toThrow(/the process exited[\s\S]*NODE_OPTIONS=--max-old-space-size=64/);
-  await expect(start(32, 'full', ...MEASURE_EVERY_MEBIBYTE)).rejects.toThrow(
-    /the process exited with 1\n[\s\S]*the data does not fit in memory.*NODE_OPTIONS=--max-old-space-size=64/,
-  );
+  const loading = start(32, 'full', ...MEASURE_EVERY_MEBIBYTE);
+  await expect(loading).rejects.toThrow(/the data does not fit in memory.*NODE_OPTIONS=--max-old-space-size=64/);
+  // Node.js may collect garbage inside `process.exit`, and V8 then aborts because the heap is still full.
+  await expect(loading).rejects.toThrow(/the process exited with (?:1\n|SIGABRT\n[\s\S]*node::Environment::Exit)/);
 });
 
 test('the live heap does not include garbage, even while the event loop is blocked', () => {
