@@ -7,7 +7,6 @@ import {
   type Outcome,
   PROPOSAL,
   rejoinDuringWrite,
-  untilLeader,
   VOTERS,
 } from '../scenarios/shared/lost-write.js';
 
@@ -67,7 +66,7 @@ async function failover(stage: Stage): Promise<Outcome> {
   await stage.until('zoo3 has logged the second write', () => stage.hasLogged(3, 'green'));
   await stage.kill(3);
   for (const link of links) link.disconnect();
-  await untilLeader(stage, [1, 2]);
+  await stage.untilOneLeads(1, 2);
   await stage.start(3);
   return readEverywhere(stage);
 }

@@ -125,6 +125,15 @@ export class RealStage implements Stage, AsyncDisposable {
       await this.until(`${nameOf(id)} serves`, async () => (await this.ensemble.modeOf(id)) !== null);
   }
 
+  async untilOneLeads(...ids: readonly number[]): Promise<number> {
+    let modes: (string | null)[] = [];
+    await this.until('a new leader serves', async () => {
+      modes = await Promise.all(ids.map((id) => this.ensemble.modeOf(id)));
+      return modes.includes('leader');
+    });
+    return ids[modes.indexOf('leader')] as number;
+  }
+
   /** The first quorum needs the vote of each of its members, so timing cannot change who leads. */
   async startAll(): Promise<void> {
     const { voters = [1], observers = [], joining = [] } = this.scenario.ensemble ?? {};

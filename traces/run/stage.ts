@@ -13,6 +13,8 @@ export interface Stage {
   /** Lets an empty server help to elect one that has data. Apache's does so anyway. */
   initialize(id: number): void;
   untilServing(...ids: readonly number[]): Promise<void>;
+  /** @returns the ID of the leader */
+  untilOneLeads(...ids: readonly number[]): Promise<number>;
   /** Starts all servers but the joining ones, and waits until they serve. The voter with the highest ID leads. */
   startAll(): Promise<void>;
   /** Kills a server or a client, which gets no chance to clean up. */

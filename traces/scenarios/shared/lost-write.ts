@@ -77,21 +77,10 @@ export async function rejoinDuringWrite(stage: Stage, faults: Faults): Promise<O
   const isAcknowledged = (await result).includes('dataVersion = 1');
   await stage.kill('client');
   for (const link of [zoo1, zoo2]) link.disconnect();
-  const reader = await stage.connect(await untilLeader(stage, [1, 2]), { name: 'reader' });
+  const reader = await stage.connect(await stage.untilOneLeads(1, 2), { name: 'reader' });
   const value = /^(?:red|blue)$/m.exec(await reader.run('get /config'))?.[0];
   if (value === undefined) throw new Error('the new leader does not have /config');
   return { isAcknowledged, logs, hasSurvived: value === 'blue' };
-}
-
-/** @returns the one of these servers that leads */
-export async function untilLeader(stage: Stage, ids: readonly number[]): Promise<number> {
-  let leader: number | undefined;
-  await stage.until('a new leader serves', async () => {
-    const reports = await Promise.all(ids.map((id) => stage.fourLetterWord(id, 'srvr').catch(() => '')));
-    leader = ids[reports.findIndex((report) => report.includes('Mode: leader'))];
-    return leader !== undefined;
-  });
-  return leader as number;
 }
 
 export function expectOutcome(actual: Outcome, expected: Outcome): void {
