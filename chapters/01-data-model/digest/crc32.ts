@@ -5,7 +5,12 @@
  *     const crc = finishCrc32(updateCrc32(updateCrc32(CRC32_START, first, 0, 5), second, 0, 9));
  */
 
+import { nativeCrc32 } from '#runtime/native-crc32.js';
+
 export const CRC32_START = -1;
+
+/** Below this length, the call costs more than it saves. */
+const MIN_NATIVE_BYTES = 512;
 
 /**
  * Updates a checksum with a range of bytes.
@@ -14,6 +19,7 @@ export const CRC32_START = -1;
  * @param end exclusive
  */
 export function updateCrc32(crc: number, bytes: Uint8Array, start: number, end: number): number {
+  if (end - start >= MIN_NATIVE_BYTES && nativeCrc32) return ~nativeCrc32(bytes.subarray(start, end), ~crc >>> 0);
   const t = TABLES;
   let c = crc;
   let offset = start;
