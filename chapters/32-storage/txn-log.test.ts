@@ -235,6 +235,15 @@ describe('preallocation', () => {
     expect(files()).toEqual({ 'log.1': [1, 2, 3] });
   });
 
+  test('pauses while the commits are too large to gain from it', async () => {
+    await write(transaction(1, 100_000));
+    await write(transaction(2, 100_000));
+    expect(sizeOf('log.1')).toBe(log.sizeBytes);
+    await write(transaction(3));
+    expect(sizeOf('log.1')).toBeGreaterThan(log.sizeBytes);
+    expect(files()).toEqual({ 'log.1': [1, 2, 3] });
+  });
+
   test.each([0, -1])('is disabled by a step of %i', async (preAllocSizeBytes) => {
     resetSimulation({ preAllocSizeBytes });
     await write(transaction(1), transaction(2));

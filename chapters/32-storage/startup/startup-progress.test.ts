@@ -29,8 +29,7 @@ test('a slow recovery logs its progress every few seconds, and then a summary', 
     'reading /logs/version-2/log.1: 0 of 2 MB',
     'reading /logs/version-2/log.1: 1 of 2 MB',
     'reading /logs/version-2/log.1: 2 of 2 MB',
-    'reading /logs/version-2/log.1: 2 of 2 MB',
-    'loaded 25 nodes and 20 transactions after the snapshot in 16.0 s',
+    'loaded 25 nodes and 20 transactions after the snapshot in 15.0 s',
   ]);
 });
 

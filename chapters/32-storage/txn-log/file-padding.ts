@@ -14,6 +14,7 @@ const ZEROES = Buffer.alloc(0x2_0000);
 export class FilePadding {
   private readonly preAllocSizeBytes: number;
   private preallocatedBytes = 0;
+  private previousEndBytes = 0;
 
   constructor(preAllocSizeBytes: number) {
     this.preAllocSizeBytes = preAllocSizeBytes;
@@ -21,6 +22,7 @@ export class FilePadding {
 
   onNewFile(): void {
     this.preallocatedBytes = FILE_HEADER_BYTES;
+    this.previousEndBytes = FILE_HEADER_BYTES;
   }
 
   /**
@@ -44,6 +46,10 @@ export class FilePadding {
 
   /** Returns the next zeros to preallocate, or null while at least half a step remains. */
   private nextPadding(endBytes: number): Padding | null {
+    const batchBytes = endBytes - this.previousEndBytes;
+    this.previousEndBytes = endBytes;
+    // Another batch of this size would outrun the zeros, which would only add to what the disk has to write.
+    if (batchBytes > ZEROES.length / 2) return null;
     const stepBytes = Math.min(this.preAllocSizeBytes, ZEROES.length);
     if (stepBytes <= 0 || this.preallocatedBytes - endBytes >= stepBytes / 2) return null;
     const at = Math.max(this.preallocatedBytes, endBytes);
