@@ -59,6 +59,50 @@ test.each(['the connection breaks', 'the server is killed'])(
   },
 );
 
+test('an update in a loop takes as long as one write', async () => {
+  const { zoo, alice } = await start();
+  const counter = new Counter(alice, '/count');
+  const timeOf = async (step: () => Promise<unknown>): Promise<number> => {
+    const startMs = alice.world.clock.monotonicMs();
+    for (let i = 0; i < 100; i++) await step();
+    return alice.world.clock.monotonicMs() - startMs;
+  };
+  const addsMs = await zoo.settle(timeOf(() => counter.add(1)));
+  expect(addsMs / (await zoo.settle(timeOf(() => alice.setData('/', ''))))).toBeLessThan(1.25);
+});
+
+test('a later update does not rely on an old read, whose version a new node may have too', async () => {
+  const { zoo, alice, bob } = await start();
+  const counter = new Counter(alice, '/count');
+  await zoo.settle(counter.add(1));
+  await zoo.simulation.runFor(100);
+  await zoo.settle(bob.delete('/count'));
+  await zoo.settle(new Counter(bob, '/count').add(50));
+  expect(await zoo.settle(counter.add(1))).toBe(51);
+});
+
+test.each(['the connection breaks', 'the server is killed'])(
+  'a loop adds exactly once each if %s at any step',
+  async (fault) => {
+    await injectFaultAtEachStep(
+      start,
+      async ({ alice }) => {
+        const counter = new Counter(alice, '/count');
+        for (const delta of [1, 10, 100]) await counter.add(delta);
+      },
+      async ({ zoo, bob }) => {
+        if (fault === 'the connection breaks') zoo.simulation.network.breakConnections('alice', 'server');
+        else {
+          zoo.kill();
+          await zoo.settle(zoo.restart());
+        }
+        await zoo.settle(new Counter(bob, '/count').add(1000));
+      },
+      async ({ zoo, bob }) => expect(await zoo.settle(new Counter(bob, '/count').value())).toBe(1111),
+    );
+  },
+);
+
 test('reports the outcome of an update that times out', async () => {
   const { zoo, alice } = await start();
   const counter = new Counter(alice, '/count');

@@ -18,6 +18,7 @@ import { syncUnlessReadOnly } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { listChildren } from '#21-distributed-lock/support/contenders.js';
 import { pinNode } from '#21-distributed-lock/support/pin-node.js';
+import { ReadAhead } from '#21-distributed-lock/support/read-ahead.js';
 import { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { RECIPE_OPTIONS, type RecipeOptions } from '#21-distributed-lock/support/recipe-options.js';
 import { abortable } from '#21-distributed-lock/support/run-with-limits.js';
@@ -83,6 +84,8 @@ const CONFLICT_CODES = [ErrorCode.BadVersion, ErrorCode.NodeExists];
 /** More children than this are not all markers, and listing them could exceed the limit on a reply's size. */
 const MAX_MARKERS = 10_000;
 
+type NodeData = Awaited<ReturnType<ZooKeeper['getData']>>;
+
 interface CounterState {
   readonly value: number;
   /** Null if the node does not exist yet. */
@@ -106,6 +109,7 @@ export class Counter {
   private updateChain: Promise<void> = Promise.resolve();
   /** Identifies the node whose children have been examined, which is done only once. */
   private examinedCzxid: bigint | null = null;
+  private readonly readAhead = new ReadAhead<NodeData>();
 
   /**
    * @param path the counter's znode, created by the first update. Each update briefly adds a child to it, which is used
@@ -178,7 +182,8 @@ export class Counter {
       const unlock = await this.acquireLocalLock(signal);
       try {
         for (;;) {
-          let current = await this.read(session, signal);
+          const ahead = await this.readAhead.take(signal);
+          let current = ahead ? this.stateOf(ahead) : await this.read(session, signal);
           // A write proves that the value was current, but a refusal needs a current read.
           if (!this.isStorable(computeNext(current.value))) current = await this.read(session, signal, true);
           const value = computeNext(current.value);
@@ -189,7 +194,9 @@ export class Counter {
             );
           const step = await this.buildWriteStep(session, current, value, signal);
           try {
-            await writeOnce(this.recipe, [step], [writeStatus], signal);
+            await writeOnce(this.recipe, [step], [writeStatus], signal, (sender) =>
+              this.readAhead.start(sender.world.clock, sender.getData(this.recipe.path)),
+            );
             return value;
           } catch (error) {
             if (!CONFLICT_CODES.some((code) => hasErrorCode(error, code))) throw error;
@@ -225,6 +232,10 @@ export class Counter {
     const getData = () => session.getData(this.recipe.path, { signal }).catch(ignoreNoNode);
     const read = () => Promise.all([mustBeCurrent && syncUnlessReadOnly(session, signal), getData()]);
     const [, node] = await withRetry(session, read, signal);
+    return this.stateOf(node);
+  }
+
+  private stateOf(node: NodeData | null): CounterState {
     return { value: this.decode(node?.data), stat: node?.stat ?? null };
   }
 

@@ -80,23 +80,35 @@ export class QueueConsumer {
   }
 
   private async claimNext(session: ZooKeeper, signal: AbortSignal): Promise<QueueItem | null> {
-    if (this.available.length > 0) {
-      const stats = await this.readDirectories(session, (path) => session.exists(path, { signal }), signal);
-      if (arrivalVersion(...stats) !== this.listedVersion) this.available = [];
-    }
+    let justSeen = await this.checkCache(session, signal);
     for (let lostRace = false; ; lostRace = true) {
       // No await may separate the listing from the choice, or a concurrent take could empty the cache in between.
-      if (this.available.length === 0) this.cacheListing(await this.readListing(session, signal));
+      if (this.available.length === 0) {
+        this.cacheListing(await this.readListing(session, signal));
+        justSeen = this.available[0];
+      }
       // After losing a race, pick at random among the next few items. Otherwise all consumers would keep colliding.
       const window = this.available.slice(0, lostRace ? this.claimedCount + 1 : 1);
       const choices = window.filter(({ priority }) => priority === window[0]?.priority).length;
       const [entry] = this.available.splice(session.world.random.integer(Math.max(choices, 1)), 1);
       if (entry === undefined) return null;
-      if (!(await this.isAvailable(session, entry.name, signal))) continue;
+      if (entry !== justSeen && !(await this.isAvailable(session, entry.name, signal))) continue;
       const claim = await this.claim(session, entry.name, signal);
       const item = claim && (await this.readClaimedItem(session, entry.name, claim, signal));
       if (item) return item;
     }
+  }
+
+  /** Empties the cache if an item has arrived. @returns its first item, if the same round trip shows it to be unclaimed */
+  private async checkCache(session: ZooKeeper, signal: AbortSignal): Promise<ListedEntry | undefined> {
+    const [first] = this.available;
+    if (first === undefined) return undefined;
+    const [stats, isAvailable] = await Promise.all([
+      this.readDirectories(session, (path) => session.exists(path, { signal }), signal),
+      this.isAvailable(session, first.name, signal),
+    ]);
+    if (arrivalVersion(...stats) !== this.listedVersion) this.available = [];
+    return isAvailable ? first : undefined;
   }
 
   /** Reads `entries` and `taken`. The sync makes every completed put visible, whichever server it went through. */

@@ -14,6 +14,7 @@ import { catchUp } from '#13-curator/retries/catch-up.js';
 import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
 import { sleep } from '#13-curator/retry.js';
 import { claimsPath, entriesPath, type NewEntry } from '#21-distributed-lock/queue/layout.js';
+import { ReadAhead } from '#21-distributed-lock/support/read-ahead.js';
 import type { Recipe } from '#21-distributed-lock/support/recipe.js';
 import { abortable, type WriteStatus } from '#21-distributed-lock/support/run-with-limits.js';
 import { writeOnce } from '#21-distributed-lock/support/write-once.js';
@@ -44,6 +45,7 @@ export class QueueProducer {
   /** The `onBlocked` callbacks of the pending puts that have not had to wait for capacity yet. */
   private readonly unblocked = new Set<() => void>();
   private isWaitingForCapacity = false;
+  private readonly readAhead = new ReadAhead<Stat | null>();
 
   constructor(recipe: Recipe, maxItems: number | undefined) {
     this.recipe = recipe;
@@ -108,6 +110,7 @@ export class QueueProducer {
           steps,
           this.batch.map(({ writeStatus }) => writeStatus),
           signal,
+          (sender) => this.readAhead.start(world.clock, sender.exists(this.entries)),
         );
       } catch (error) {
         if (!hasErrorCode(error, ErrorCode.BadVersion)) throw error;
@@ -135,7 +138,7 @@ export class QueueProducer {
   /** @returns the `Stat` of `entries` once there is room for an item */
   private async waitForCapacity(session: ZooKeeper, signal: AbortSignal): Promise<Stat> {
     for (;;) {
-      const first = await this.readEntriesStat(session, signal);
+      const first = (await this.readAhead.take(signal)) ?? (await this.readEntriesStat(session, signal));
       if (this.capacityOf(first) > 0) return first;
       await catchUp(session, signal);
       const current = await this.readEntriesStat(session, signal);

@@ -35,6 +35,7 @@ const cleanedRecipes = new WeakSet<Recipe>();
  * Applies `steps` atomically and exactly once, across any number of connection losses and session renewals.
  * @param recipe its node is the parent of the marker
  * @param writeStatuses one for each caller whose change is among the steps, updated with what is known about the outcome
+ * @param onSent called each time that the transaction has been sent
  * @throws {OperationError} (as a rejection) any error from `multi`
  */
 export async function writeOnce(
@@ -42,6 +43,7 @@ export async function writeOnce(
   steps: readonly Op[],
   writeStatuses: readonly WriteStatus[],
   signal: AbortSignal,
+  onSent: (session: ZooKeeper) => void,
 ): Promise<void> {
   const { client } = recipe;
   const { clock, random } = client.world;
@@ -52,7 +54,9 @@ export async function writeOnce(
   const mayBeApplied = (): boolean => writeStatuses.some(({ outcome }) => outcome === 'unknown');
   const send = async (session: ZooKeeper): Promise<void> => {
     try {
-      await trackWrite(writeStatuses, () => recipe.withAcl(session).multi([...steps, marker], { signal }));
+      const write = trackWrite(writeStatuses, () => recipe.withAcl(session).multi([...steps, marker], { signal }));
+      onSent(session);
+      await write;
     } catch (error) {
       if (!(error instanceof MultiException && mayBeApplied())) throw error;
       if (await session.exists(path, { signal })) return;
