@@ -13,6 +13,9 @@ import { threshold } from '#runtime/threshold.js';
 /** The maximum size of one write. It may be a copy, which each of thousands of readers of the same znode then holds. */
 const WRITE_BYTES = 0x1_0000;
 
+/** Copying such a chunk, and collecting the copy, costs more than a system call. */
+const isLarge = (chunk: Uint8Array): boolean => 2 * chunk.length >= threshold(WRITE_BYTES);
+
 export class SendQueue {
   /** Bytes not yet written to the socket. */
   lengthBytes = 0;
@@ -53,7 +56,7 @@ export class SendQueue {
     if (this.lengthBytes === 0 || 4 * first.length >= threshold(WRITE_BYTES)) return first;
     const parts = [first];
     let remainingBytes = threshold(WRITE_BYTES) - first.length;
-    while (remainingBytes > 0 && this.lengthBytes > 0) {
+    while (remainingBytes > 0 && this.lengthBytes > 0 && !isLarge(this.chunks.peek() as Uint8Array)) {
       const part = this.dequeue(remainingBytes);
       parts.push(part);
       remainingBytes -= part.length;
