@@ -1,4 +1,5 @@
 import { relative } from 'node:path';
+import { tuneV8 } from '#commands/server/tune-v8.node.js';
 import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import { formatTable } from '#runtime/table.js';
 import { type BenchPlan, benchmarks, loadBenchmark, type PartialResults } from './command/benchmarks.node.js';
@@ -30,6 +31,8 @@ const command = createCommand()
   .action(run);
 
 rejectSwallowedFlags(command, 'bench');
+// Otherwise, collecting the buffers of large replies saturates the load generator.
+tuneV8();
 await command.parseAsync();
 
 async function run(args: string[], options: Options): Promise<void> {
@@ -128,7 +131,9 @@ async function measure(names: readonly string[], plan: BenchPlan, options: Optio
   } catch (error) {
     failure = error as Error;
   }
-  process.stdout.write(options.json ? `${JSON.stringify(results, null, 2)}\n` : formatReport(results));
+  const report = options.json ? `${JSON.stringify(results, null, 2)}\n` : formatReport(results);
+  // A pipe may not have taken all of it when the process exits.
+  await new Promise((resolve) => process.stdout.write(report, resolve));
   if (failure !== null) {
     progress(`failed; the results are partial. ${failure.message}`);
     return 1;
