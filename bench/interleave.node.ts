@@ -12,7 +12,7 @@ import {
 } from './results.js';
 import { inBalancedOrder, repeatRounds, TURNS, waitUntilIdle, warmUp } from './rounds.node.js';
 import { type BenchServer, startServer } from './servers/bench-server.node.js';
-import { type Competitor, isCanned, nameOf } from './servers/competitors.node.js';
+import { type Competitor, isApache, isCanned, nameOf } from './servers/competitors.node.js';
 import { startEnsemble } from './servers/ensemble.node.js';
 import { measureFailover } from './servers/failover.node.js';
 import { createTlsSetup, type TlsSetup } from './servers/tls.node.js';
@@ -53,7 +53,7 @@ export async function measureLoadRound(
     progress(`starting and warming up ${nameOf(kind)}`);
     const server = await startServers(kind, topology, tls);
     const run = (each: LoadCase): Promise<unknown> => loadServer(server, each, 0, firstWarmUpSeconds * 1000);
-    const limitMs = kind === 'apache' ? JVM_WARM_UP_FACTOR * firstWarmUpSeconds * 1000 : 0;
+    const limitMs = isApache(kind) ? JVM_WARM_UP_FACTOR * firstWarmUpSeconds * 1000 : 0;
     await warmUp(pidsOf(server), warmUpCases(cases), run, limitMs);
     return server;
   });

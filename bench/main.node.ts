@@ -20,7 +20,7 @@ import { repositoryRoot } from './repository.node.js';
 import { type BenchResults, DEFAULT_SETTINGS, type Settings } from './results.js';
 import { saveResults } from './saved/store.node.js';
 import { findMissingPrerequisite } from './servers/bench-server.node.js';
-import { type Competitor, isOurBuildStale, nameOf, onOtherNode } from './servers/competitors.node.js';
+import { type Competitor, isApache, isOurBuildStale, nameOf, onOtherNode } from './servers/competitors.node.js';
 import { ENSEMBLE_TIMING } from './servers/ensemble.node.js';
 import { buildRevision, hasReplication, resolveRevision } from './servers/revision.node.js';
 import type { Topology } from './servers/topology.js';
@@ -71,11 +71,11 @@ async function run(args: string[], options: Options): Promise<void> {
 /** Checks all servers before it builds any, because a build takes a while. */
 async function prepareServers(names: readonly string[], options: Options): Promise<Competitor[]> {
   const { only, vs = [], node } = options;
-  const servers: Competitor[] = vs.includes('apache') ? [only, 'apache'] : [only];
+  const servers: Competitor[] = [only, ...(['apache', 'netty'] as const).filter((kind) => vs.includes(kind))];
   const commits = new Set<string>();
   let otherNodes: Competitor[] = [];
   try {
-    for (const name of vs) if (name !== 'apache' && name !== 'ceiling') commits.add(await resolveRevision(name));
+    for (const name of vs) if (!isApache(name) && name !== 'ceiling') commits.add(await resolveRevision(name));
     if (node !== undefined) otherNodes = [onOtherNode(node)];
   } catch (error) {
     command.error((error as Error).message);
@@ -146,7 +146,7 @@ function emptyResults(names: readonly string[], { servers, settings }: BenchPlan
   return {
     startedAt: new Date().toISOString(),
     commit: currentCommit(),
-    machine: describeMachine(servers.includes('apache') || names.includes('successors')),
+    machine: describeMachine(servers.some(isApache) || names.includes('successors')),
     settings,
     servers: servers.map(nameOf),
     variants: servers.flatMap((server) => (typeof server === 'string' ? [] : server.variant)),

@@ -3,7 +3,8 @@
 import type { LoadResult } from './load/load-plan.js';
 import type { Topology } from './servers/topology.js';
 
-export const serverKinds = ['ours', 'apache', 'echo', 'ceiling'] as const;
+/** `netty` is Apache's server with its other transport. */
+export const serverKinds = ['ours', 'apache', 'netty', 'echo', 'ceiling'] as const;
 export type ServerKind = (typeof serverKinds)[number];
 
 /** Zoowalk at another revision, or on another Node.js. Exactly one of `commit` and `node` is null. */

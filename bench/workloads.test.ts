@@ -56,6 +56,14 @@ describe('workloads', () => {
     for (const path of paths) expect(nodesOf(name).get(path as string)?.data).toHaveLength(100);
   });
 
+  test('the large workloads read and write 100 KB in ten existing nodes', () => {
+    for (const name of ['get-large', 'set-large']) {
+      const paths = new Set(requestsOf(name, 0, 25).map(({ record }) => record?.path as string));
+      expect([...paths].map((path) => nodesOf(name).get(path)?.data?.length)).toEqual(Array(10).fill(100_000));
+    }
+    expect(requestsOf('set-large', 0, 1)[0]?.record?.data).toHaveLength(100_000);
+  });
+
   test('set unconditionally writes 100 B to 100 existing nodes', () => {
     const requests = requestsOf('set', 0, 250);
     const paths = new Set(requests.map(({ record }) => record?.path));

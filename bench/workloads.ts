@@ -39,6 +39,8 @@ export interface Workload {
   seed?(session: number): RequestTemplate[];
   /** Session churn: each client repeatedly opens a session and closes it. */
   readonly isChurn?: true;
+  /** Its values are larger than the ceiling server's canned replies. */
+  readonly isLarge?: true;
 }
 
 const DATA_NODES = 100;
@@ -48,6 +50,8 @@ export const MULTI_STEPS = 10;
 /** The znode of the watch fan-out benchmark. */
 export const WATCHED_PATH = '/bench-watched';
 export const DATA: Buffer = Buffer.alloc(100, 'zoowalk ');
+const LARGE_DATA = Buffer.alloc(100_000, 'zoowalk ');
+const LARGE_PATHS = Array.from({ length: 10 }, (_, node) => `/bench/large/${node}`);
 const OPEN_ACL: ACL[] = [{ perms: 31, id: { scheme: 'world', id: 'anyone' } }];
 const ANY_VERSION = -1;
 
@@ -91,7 +95,7 @@ const list: readonly Workload[] = [
     name: 'set',
     summary: 'unconditional setData of 100 B, round-robin over 100 nodes',
     nodes: dataNodes,
-    requests: (session) => dataPaths(session).map(setData),
+    requests: (session) => dataPaths(session).map((path) => setData(path)),
   },
   {
     name: 'create',
@@ -127,6 +131,20 @@ const list: readonly Workload[] = [
     requests: (session) => dataPaths(session).map((path, i) => (i % 10 === 9 ? setData(path) : getData(path))),
   },
   {
+    name: 'get-large',
+    summary: 'getData, round-robin over 10 nodes of 100 KB',
+    nodes: largeNodes,
+    requests: () => LARGE_PATHS.map(getData),
+    isLarge: true,
+  },
+  {
+    name: 'set-large',
+    summary: 'unconditional setData of 100 KB, round-robin over 10 nodes',
+    nodes: largeNodes,
+    requests: () => LARGE_PATHS.map((path) => setData(path, LARGE_DATA)),
+    isLarge: true,
+  },
+  {
     name: 'churn',
     summary: 'repeatedly connect, open a session and close it',
     nodes: () => [],
@@ -143,6 +161,10 @@ function dataNodes(): RequestTemplate[] {
     create('/bench/data'),
     ...paddedNumbers(DATA_NODES).map((node) => create(`/bench/data/${node}`, DATA)),
   ];
+}
+
+function largeNodes(): RequestTemplate[] {
+  return [create('/bench'), create('/bench/large'), ...LARGE_PATHS.map((path) => create(path, LARGE_DATA))];
 }
 
 function createParents(): RequestTemplate[] {
@@ -191,8 +213,8 @@ function sync(path: string): RequestTemplate {
   return requestTemplate(OpCode.sync, SyncRequest, { path });
 }
 
-export function setData(path: string): RequestTemplate {
-  return requestTemplate(OpCode.setData, SetDataRequest, { path, data: DATA, version: ANY_VERSION });
+export function setData(path: string, data: Buffer = DATA): RequestTemplate {
+  return requestTemplate(OpCode.setData, SetDataRequest, { path, data, version: ANY_VERSION });
 }
 
 /** Returns `00`, `01`, and so on. */

@@ -1,4 +1,5 @@
 /** The table of benchmarks: what each one measures, about how long it takes, and how to run it. */
+
 import { installedClients, measureClients } from '../clients/measure.node.js';
 import { measureFanOut } from '../fanout/measure.node.js';
 import {
@@ -19,9 +20,11 @@ import { column } from '../report/table.js';
 import { measureRestarts } from '../restart/measure.node.js';
 import { type BenchResults, DEFAULT_NODES, type Settings } from '../results.js';
 import type { Competitor } from '../servers/competitors.node.js';
+import { isApache } from '../servers/competitors.node.js';
 import { formatTopology, isStandalone, rolesOf, type Topology } from '../servers/topology.js';
 import { measureStorage } from '../storage/measure.node.js';
 import { measureSuccessors } from '../successors/measure.node.js';
+import { workloads } from '../workloads.js';
 
 /** What the command line asks for. */
 export interface BenchPlan {
@@ -115,7 +118,7 @@ const others: Readonly<Record<string, Benchmark>> = {
   },
   successors: {
     summary: 'ZooKeeper and etcd: throughput, latency, memory and failover',
-    estimateSeconds: ({ settings }) => settings.rounds * 130,
+    estimateSeconds: ({ settings }) => settings.rounds * 300,
     async run({ settings, progress }, results) {
       results.successors = await measureSuccessors(settings, progress);
     },
@@ -152,7 +155,7 @@ export const loadBenchmark: Omit<Benchmark, 'summary'> = {
   estimateSeconds(plan) {
     const { servers, settings, topologies } = plan;
     const cases = topologies.flatMap((topology) => casesOn(topology, plan));
-    const jvmWarmUps = servers.includes('apache') ? (topologies.length * JVM_WARM_UP_FACTOR) / 2 : 0;
+    const jvmWarmUps = (servers.filter(isApache).length * topologies.length * JVM_WARM_UP_FACTOR) / 2;
     const warmUps = servers.length * warmUpCases(cases).length + jvmWarmUps;
     const warmUpSeconds = settings.rounds * warmUps * settings.firstWarmUpSeconds;
     return warmUpSeconds + servers.length * cases.length * secondsPerLoad(settings);
@@ -160,7 +163,8 @@ export const loadBenchmark: Omit<Benchmark, 'summary'> = {
   async run(plan, results) {
     const { settings, topologies } = plan;
     for (const topology of topologies) {
-      const { servers } = isStandalone(topology) && !settings.isTls ? plan : withoutCeiling(plan);
+      const isLarge = plan.cases.some(({ workload }) => workloads.get(workload)?.isLarge);
+      const { servers } = isStandalone(topology) && !settings.isTls && !isLarge ? plan : withoutCeiling(plan);
       const size = topologies.length > 1 && formatTopology(topology);
       const cases = casesOn(topology, plan);
       const earlier = results.loads;

@@ -157,7 +157,7 @@ function addServerOptions(command: Command): void {
     .optionsGroup('Servers:')
     .option(
       '--vs <list>',
-      'comma-separated servers to compare with, in interleaved runs: apache, ceiling (a Node.js server that only logs writes and sends canned replies), or git revisions, which are built once and cached in .scratch/revisions/',
+      'comma-separated servers to compare with, in interleaved runs: apache, netty (Apache with that transport), ceiling (a Node.js server that only logs writes and sends canned replies), or git revisions, which are built once and cached in .scratch/revisions/',
       parseCompetitors,
     )
     .option('--node <path>', 'also compare with this checkout on another Node.js executable')
@@ -229,7 +229,7 @@ function addLoadOptions(command: Command): void {
 function parseCompetitors(text: string, earlier: readonly string[] = []): string[] {
   const names = text.split(',').map((name) => name.trim());
   if (names.includes(''))
-    throw new InvalidArgumentError('Expected apache, ceiling or git revisions, such as apache,HEAD~1.');
+    throw new InvalidArgumentError('Expected apache, netty, ceiling or git revisions, such as apache,HEAD~1.');
   return [...earlier, ...names];
 }
 

@@ -1,4 +1,5 @@
 /** The watch fan-out benchmark: the time from sending one write until the last of many watching sessions is notified. */
+
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { median } from '#runtime/median.js';
@@ -9,6 +10,7 @@ import type { FanOutResult, MeasurementSeries, Settings } from '../results.js';
 import { inBalancedOrder, repeatRounds, TURNS, waitUntilIdle } from '../rounds.node.js';
 import { type BenchServer, startServer } from '../servers/bench-server.node.js';
 import type { Competitor } from '../servers/competitors.node.js';
+import { isApache } from '../servers/competitors.node.js';
 import type { ReceiverMessage } from './receiver.node.js';
 
 const RECEIVER = join(repositoryRoot, 'bench/fanout/receiver.node.ts');
@@ -49,7 +51,7 @@ async function measureRound(round: number, sessions: number, kinds: readonly Com
         execArgv: [...TSX_ARGS],
       });
       watched.push({ server, receiver });
-      const notifications = WARM_UP_NOTIFICATIONS[kind === 'apache' ? 'jvm' : 'node'];
+      const notifications = WARM_UP_NOTIFICATIONS[isApache(kind) ? 'jvm' : 'node'];
       await timeWrites({ server, receiver }, Math.min(MAX_WARM_UP_WRITES, Math.ceil(notifications / sessions)));
       return { server, receiver };
     });

@@ -6,6 +6,7 @@
  * returned to the operating system. For Apache's server, `jcmd` therefore also reports the live heap after garbage
  * collection.
  */
+
 import { execFile } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -23,7 +24,7 @@ import { ERR_OFFSET } from '../load/load-session.node.js';
 import { assertCanOpen } from '../load/open-files.node.js';
 import type { FootprintResult, MemoryResult } from '../results.js';
 import { type BenchMember, type BenchServer, startServer } from '../servers/bench-server.node.js';
-import { type Competitor, nameOf } from '../servers/competitors.node.js';
+import { type Competitor, isApache, nameOf } from '../servers/competitors.node.js';
 
 const SESSIONS = 10_000;
 const WATCHES = 1_000_000;
@@ -87,7 +88,7 @@ async function measureFootprint(
 /** Forces a garbage collection first if the server supports it. */
 export async function sampleMemory(server: BenchServer): Promise<{ rssBytes: number; heapBytes: number | null }> {
   const { pid } = memberOf(server);
-  const heapBytes = server.kind === 'apache' ? await javaHeapBytes(pid) : null;
+  const heapBytes = isApache(server.kind) ? await javaHeapBytes(pid) : null;
   return { rssBytes: await steadyRssBytes(pid), heapBytes };
 }
 

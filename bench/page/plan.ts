@@ -3,7 +3,7 @@
 /** Replacement values for options of the plan, by flag. */
 export type Overrides = Readonly<Record<string, string>>;
 
-export const PLAN_MINUTES = 50;
+export const PLAN_MINUTES = 90;
 
 const DURATIONS = '--seconds 1 --warm-up 0.2';
 /** More rounds than elsewhere, because some of these loads differ little between the servers. */
@@ -21,7 +21,8 @@ const STANDALONE_LOADS = [
 const STEPS: readonly string[] = [
   'startup -- --vs apache --rounds 7',
   'fanout -- --vs apache,ceiling --watchers 1000,10000 --rounds 5',
-  `${STANDALONE_LOADS} -- --vs apache,ceiling ${STANDALONE}`,
+  `${STANDALONE_LOADS} -- --vs apache,netty,ceiling ${STANDALONE}`,
+  `get-large:1:8 set-large:1:1 set-large:1:8 -- --vs apache,netty --rounds 5 ${DURATIONS} --first-warm-up 1`,
   `get set -- --vs apache --tls --load 10:16 --rounds 5 ${DURATIONS} --first-warm-up 2`,
   // Longer turns, so that a short pause at the end of one does not count as a missed rate.
   'get set -- --vs apache --rate 10000 --rounds 5 --seconds 2 --warm-up 0.2 --first-warm-up 2',
@@ -30,6 +31,7 @@ const STEPS: readonly string[] = [
   'lock -- --waiters 1000 --rounds 5',
   'memory -- --vs apache',
   'restart -- --vs apache --nodes 1000000 --rounds 5',
+  'successors -- --rounds 3 --seconds 5 --first-warm-up 2',
 ];
 
 export const SCALING_FLAGS: readonly string[] = [

@@ -59,7 +59,7 @@ export function formatReport(results: BenchResults): string {
     (results.servers.length > 1 || clients.length > 0 || Boolean(lock)) && RATIO_NOTE,
     isCeilingLeftOut(results) && [
       'The ceiling server is left out where it does not apply: it runs only fanout',
-      'and standalone workloads without TLS.',
+      'and standalone workloads with small values and without TLS.',
     ],
   ];
   return `${sections.flatMap((lines) => (lines ? lines.join('\n') : [])).join('\n\n')}\n`;
@@ -252,7 +252,7 @@ function storageLines(servers: Servers, { name, rounds }: MeasurementSeries<Stor
 }
 
 /** Formats a Markdown table, as shown in chapter 33. */
-function successorLines({ titles, figures }: SuccessorsResult): string[] {
+export function successorLines({ titles, figures }: SuccessorsResult): string[] {
   const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   const rows = figures.map(({ name, rounds }) => {
     const values = titles.map((_, i) => median(rounds.map((round) => round[i] ?? Number.NaN)));

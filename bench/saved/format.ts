@@ -10,14 +10,16 @@ export const formatValue = (value: number, unit: Unit): string =>
 
 export const formatShare = (share: number): string => `${Math.round(100 * share)}%`;
 
+export const formatDate = (iso: string): string =>
+  new Date(iso).toLocaleDateString('en-US', { dateStyle: 'long', timeZone: 'UTC' });
+
 /** Gives the date, the commit, the machine and the versions, in complete sentences. */
 export function describeRun(run: PageRun): string {
   const { startedAt, commit } = (run.steps[0] as PageStep).results;
-  const date = new Date(startedAt).toLocaleDateString('en-US', { dateStyle: 'long', timeZone: 'UTC' });
   const fsyncs = run.steps.map(({ results }) => results.machine.fsyncsPerSecond);
   const [min, max] = [Math.min(...fsyncs), Math.max(...fsyncs)].map((rate) => formatValue(rate, ''));
   return [
-    `Measured on ${date}, ${commit === null ? '' : `at commit ${commit.slice(0, 7)}, `}on ${formatMachine(run)}.`,
+    `Measured on ${formatDate(startedAt)}, ${commit === null ? '' : `at commit ${commit.slice(0, 7)}, `}on ${formatMachine(run)}.`,
     `The disk completed ${min} to ${max} fsyncs per second.`,
     ...(run.isTrial ? [TRIAL_NOTE] : []),
   ].join(' ');

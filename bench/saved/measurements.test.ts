@@ -35,6 +35,16 @@ test('a JVM that was still compiling in most rounds gets a note', () => {
   expect(notesWith(0.3, 0.3, 0.01)).toEqual([expect.stringContaining('still compiling')]);
 });
 
+test.each([
+  { nio: 1000, netty: 500, notes: [] },
+  { nio: 500, netty: 1000, notes: [expect.stringContaining('Netty')] },
+])("Apache's faster transport counts: $nio ops/s by default, and $netty with Netty", ({ nio, netty, notes }) => {
+  const loads = [sampleLoad('get 1:1', Array(3).fill([2000, nio, netty, 4000]))];
+  const [result] = measurementsOf(samplePage(sampleRun({ loads, servers: ['ours', 'apache', 'netty', 'ceiling'] })));
+  const means = result?.metrics[0]?.others.map(({ name, value }) => `${name} ${Math.round(value.mean)}`);
+  expect([means, result?.notes]).toEqual([['Apache 1000', 'Ceiling 4000'], notes]);
+});
+
 describe('verdicts on throughput and p99 latency', () => {
   test.each([
     { verdict: 'faster', ours: [128, 130, 132] },

@@ -1,6 +1,8 @@
 /** Turns the published run into measurements: an ID, metrics, and the command that repeats it. */
 import { formatLoad, isSustained, type Load, type LoadResult, parseLoad } from '../load/load-plan.js';
 import { hasBusyGenerator, hasColdJvm } from '../report/load-tables.js';
+import { geometricMean } from '../report/statistics.js';
+import { column } from '../report/table.js';
 import { type BenchResults, type MeasurementSeries, MIN_FAILOVER_MEMBERS, type PageRun } from '../results.js';
 import { formatTopology, isStandalone, parseTopologies, type Role, type Topology } from '../servers/topology.js';
 import {
@@ -45,8 +47,15 @@ export interface LoadSetup {
 
 type Draft = Pick<Measurement, 'id' | 'kind' | 'name' | 'metrics'> & Partial<Measurement>;
 
-const SERVER_NAMES: Readonly<Record<string, string>> = { ours: 'Zoowalk', apache: APACHE, ceiling: CEILING };
+const NETTY = 'Apache with Netty';
+const SERVER_NAMES: Readonly<Record<string, string>> = {
+  ours: 'Zoowalk',
+  apache: APACHE,
+  netty: NETTY,
+  ceiling: CEILING,
+};
 
+const NETTY_NOTE = "Apache's figures are with Netty, which was faster than its default transport.";
 const COLD_JVM_NOTE = "Apache's JVM was still compiling in most rounds, so it may be faster than shown.";
 
 export function measurementsOf({ steps }: PageRun): Measurement[] {
@@ -64,7 +73,21 @@ export function measurementsOf({ steps }: PageRun): Measurement[] {
   });
 }
 
-function loadMeasurement(results: BenchResults, servers: Lineup, series: MeasurementSeries<LoadResult>): Draft {
+/** Keeps only the transport with which Apache's server had the higher throughput. */
+function withFasterTransport(
+  lineup: Lineup,
+  { name, rounds }: MeasurementSeries<LoadResult>,
+): { servers: Lineup; series: MeasurementSeries<LoadResult>; isNetty: boolean } {
+  const [nio, netty] = [lineup.indexOf(APACHE), lineup.indexOf(NETTY)];
+  if (nio < 0 || netty < 0) return { servers: lineup, series: { name, rounds }, isNetty: false };
+  const throughputOf = (index: number): number => geometricMean(column(rounds, index).map((each) => each.opsPerSecond));
+  const isNetty = throughputOf(netty) > throughputOf(nio);
+  const series = { name, rounds: rounds.map((round) => round.toSpliced(isNetty ? nio : netty, 1)) };
+  return { servers: lineup.toSpliced(netty, 1), series, isNetty };
+}
+
+function loadMeasurement(results: BenchResults, lineup: Lineup, measured: MeasurementSeries<LoadResult>): Draft {
+  const { servers, series, isNetty } = withFasterTransport(lineup, measured);
   const setup = parseSetup(results, series);
   const { workload, load, topology, role, isTls, rate } = setup;
   const size = isStandalone(topology) ? null : formatTopology(topology);
@@ -80,6 +103,7 @@ function loadMeasurement(results: BenchResults, servers: Lineup, series: Measure
       ...serversWhere(servers, series, (result) => rate !== null && !isSustained(result, rate)).map(
         (server) => `${server} did not sustain the rate in every round, so its latency includes a growing backlog.`,
       ),
+      ...(isNetty ? [NETTY_NOTE] : []),
       ...(hasColdJvm(series) ? [COLD_JVM_NOTE] : []),
     ],
   };

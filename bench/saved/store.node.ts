@@ -6,7 +6,7 @@ import { updateGeneratedBlocks } from './generated-blocks.js';
 
 /** Paths are relative to the repository, which the functions below take as `root`. */
 export const PAGE_RUN = 'bench/results/page.json';
-export const GENERATED_PAGES: readonly string[] = ['bench/README.md', 'README.md'];
+export const GENERATED_PAGES: readonly string[] = ['bench/README.md', 'README.md', 'chapters/33-outlook/index.mdx'];
 
 export const readPageRun = (root: string): PageRun => JSON.parse(readFileSync(join(root, PAGE_RUN), 'utf8')) as PageRun;
 

@@ -13,7 +13,15 @@ import { isApacheServerInstalled, startApacheServer } from '#tests/peers/apache-
 import { spawnManaged } from '#tests/processes/child-process.node.js';
 import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import { createScratchDir } from '../scratch-dir.node.js';
-import { type Competitor, isCanned, nameOf, OUR_PROGRAM, programOf } from './competitors.node.js';
+import {
+  type Competitor,
+  isApache,
+  isCanned,
+  nameOf,
+  OUR_PROGRAM,
+  programOf,
+  transportOf,
+} from './competitors.node.js';
 import { waitForFirstSession } from './first-session.node.js';
 import type { TlsSetup } from './tls.node.js';
 import type { Role } from './topology.js';
@@ -69,7 +77,7 @@ const commonConfig = {
 export function findMissingPrerequisite(kind: Competitor): string | null {
   const { bundle } = OUR_PROGRAM;
   if (kind === 'ours' && !existsSync(bundle)) return `${bundle} does not exist; build it with: npm run build`;
-  if (kind === 'apache' && !isApacheServerInstalled()) {
+  if (isApache(kind) && !isApacheServerInstalled()) {
     return 'Apache ZooKeeper is not installed; install it with: npm run setup:peers';
   }
   return null;
@@ -109,7 +117,9 @@ async function launch(kind: Competitor, dir: string, zooCfg: ZooCfg, caCert?: st
   programOf(kind);
   const startMs = performance.now();
   const ready = waitForFirstSession(port, START_TIMEOUT_MS);
-  const starting = kind === 'apache' ? startApache(dataDir, port, zooCfg) : startNode(kind, dir, port, zooCfg, ready);
+  const starting = isApache(kind)
+    ? startApache(kind, dataDir, port, zooCfg)
+    : startNode(kind, dir, port, zooCfg, ready);
   const [readyAtMs, { pid, output, kill }] = await Promise.all([ready, starting]);
   const stop = async () => {
     await kill();
@@ -138,15 +148,20 @@ interface StartedProcess {
 
 type ZooCfg = Readonly<Record<string, string>>;
 
-async function startApache(dataDir: string, port: number, config: ZooCfg): Promise<StartedProcess> {
-  const options = { port, dataDir, config, heapMb: APACHE_HEAP_MB, javaOptions: [] };
+async function startApache(
+  kind: 'apache' | 'netty',
+  dataDir: string,
+  port: number,
+  config: ZooCfg,
+): Promise<StartedProcess> {
+  const options = { port, dataDir, config, heapMb: APACHE_HEAP_MB, javaOptions: [], properties: transportOf(kind) };
   const server = await startApacheServer(options);
   return { pid: server.pid, output: () => server.logText(), kill: async () => server[Symbol.asyncDispose]() };
 }
 
 /** Starts Zoowalk, the ceiling server or the echo server. */
 async function startNode(
-  kind: Exclude<Competitor, 'apache'>,
+  kind: Exclude<Competitor, 'apache' | 'netty'>,
   dir: string,
   port: number,
   config: ZooCfg,

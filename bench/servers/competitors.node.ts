@@ -31,6 +31,15 @@ const VERSION_TIMEOUT_MS = 30_000;
 
 export const nameOf = (server: Competitor): string => (typeof server === 'string' ? server : server.variant.name);
 
+export const isApache = (server: Competitor | string): server is 'apache' | 'netty' =>
+  server === 'apache' || server === 'netty';
+
+export const NETTY_FACTORY = 'org.apache.zookeeper.server.NettyServerCnxnFactory';
+
+/** The system properties that select the transport of Apache's server. */
+export const transportOf = (server: 'apache' | 'netty'): Record<string, string> =>
+  server === 'netty' ? { 'zookeeper.serverCnxnFactory': NETTY_FACTORY } : {};
+
 /** Whether the server only sends canned replies. */
 export const isCanned = (server: Competitor): server is 'echo' | 'ceiling' => server === 'echo' || server === 'ceiling';
 
@@ -46,7 +55,7 @@ let ourBundle: string | undefined;
  */
 export function programOf(server: Competitor): Program {
   const program = typeof server === 'string' ? OUR_PROGRAM : server;
-  if (server === 'apache' || isCanned(server) || program.bundle !== OUR_PROGRAM.bundle) return program;
+  if (isApache(server) || isCanned(server) || program.bundle !== OUR_PROGRAM.bundle) return program;
   ourBundle ??= isOurBuildStale() ? program.bundle : copyOurBuild();
   return { nodePath: program.nodePath, bundle: ourBundle };
 }

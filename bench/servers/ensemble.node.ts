@@ -2,7 +2,7 @@
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import { createScratchDir } from '../scratch-dir.node.js';
 import type { BenchServer } from './bench-server.node.js';
-import { type Competitor, nameOf, programOf } from './competitors.node.js';
+import { type Competitor, isApache, nameOf, programOf, transportOf } from './competitors.node.js';
 import type { TlsSetup } from './tls.node.js';
 import type { Role, Topology } from './topology.js';
 
@@ -77,7 +77,11 @@ export async function startMembers(kind: EnsembleKind, ensemble: EnsembleUnderTe
   // Log messages differ between revisions, so any output counts as a start.
   const zoowalk = { nodePath, program: [bundle], startedPattern: /\S/ };
   await Promise.all(
-    ids.map((id) => (kind === 'apache' ? ensemble.startApache(id, apache) : ensemble.startZoowalk(id, zoowalk))),
+    ids.map((id) =>
+      isApache(kind)
+        ? ensemble.startApache(id, { ...apache, properties: transportOf(kind) })
+        : ensemble.startZoowalk(id, zoowalk),
+    ),
   );
   return ensemble.waitUntilServing();
 }

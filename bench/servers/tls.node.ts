@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { createScratchDir } from '../scratch-dir.node.js';
+import { NETTY_FACTORY } from './competitors.node.js';
 
 export interface TlsSetup {
   /** Entries for zoo.cfg. The client port accepts both TLS and plaintext, so readiness probes need no keys. */
@@ -26,7 +27,7 @@ export function createTlsSetup(): TlsSetup {
     'ssl.keyStore.location': write('server.pem', key + cert),
     'ssl.trustStore.location': write('authority.pem', authority.cert),
     // Apache's default NIO connection factory does not support TLS.
-    serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
+    serverCnxnFactory: NETTY_FACTORY,
   };
   return { config, caCert: authority.cert };
 }

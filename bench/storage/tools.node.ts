@@ -1,4 +1,5 @@
 /** Times the data file tools: `zoowalk files` and its counterparts in Apache ZooKeeper. */
+
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -6,7 +7,7 @@ import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { classPathOptions } from '#tests/peers/java.node.js';
 import { javaBinary } from '#tests/peers/peers.node.js';
 import type { ToolResult } from '../results.js';
-import { type Competitor, type Program, programOf } from '../servers/competitors.node.js';
+import { type Competitor, isApache, type Program, programOf } from '../servers/competitors.node.js';
 
 /** @param dir a directory that contains a snapshot and a log */
 export function measureTools(kind: Competitor, dir: string): Record<string, ToolResult> {
@@ -17,7 +18,7 @@ export function measureTools(kind: Competitor, dir: string): Record<string, Tool
   const ours = [nodePath, bundle, 'files'];
   const apache = [javaBinary, '-Xmx4g', ...classPathOptions()];
   const server = 'org.apache.zookeeper.server';
-  if (kind === 'apache') {
+  if (isApache(kind)) {
     return {
       'files log': timeCommand([...apache, `${server}.persistence.TxnLogToolkit`, log]),
       'files snapshot': timeCommand([...apache, `${server}.SnapshotFormatter`, snapshot]),

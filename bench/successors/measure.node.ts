@@ -4,21 +4,20 @@
  */
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import { apacheVersion, assertInstalled, etcdVersion, peers } from '#tests/peers/peers.node.js';
-import { loadServer, type Progress } from '../interleave.node.js';
+import { measureLoadRound, type Progress } from '../interleave.node.js';
 import { parseLoad } from '../load/load-plan.js';
-import { sampleMemory, steadyRssBytes } from '../memory/measure.node.js';
+import { steadyRssBytes } from '../memory/measure.node.js';
 import type { Settings, SuccessorsResult } from '../results.js';
 import { repeatRounds } from '../rounds.node.js';
 import { startServer } from '../servers/bench-server.node.js';
-import { startEnsemble } from '../servers/ensemble.node.js';
 import { measureFailover } from '../servers/failover.node.js';
 import { type EtcdWorkload, fillEtcd, loadEtcd, measureEtcdFailover, startEtcd, VALUE } from './etcd.node.js';
 
 const VOTERS = 3;
 const KEYS = 100_000;
 const MAX_OUTSTANDING_CREATES = 100;
-/** The same for both systems. A JVM has compiled its hottest paths by then, but keeps getting faster for a minute or more. */
-const WARM_UP_MS = 5000;
+/** etcd is compiled ahead of time, so only its caches need this. */
+const ETCD_WARM_UP_MS = 5000;
 
 const LOADS: readonly { readonly row: string; readonly workload: EtcdWorkload; readonly load: string }[] = [
   { row: 'writes/s, 1 in flight', workload: 'set', load: '1:1' },
@@ -56,18 +55,17 @@ export async function measureSuccessors(settings: Settings, progress: Progress):
   return { titles: Object.keys(programs), figures };
 }
 
-async function measureZooKeeper({ measuredSeconds }: Settings): Promise<readonly number[]> {
-  const throughputs: number[] = [];
-  const ensemble = await startEnsemble('apache', { voters: VOTERS, observers: 0 });
-  for (const { workload, load } of LOADS) {
-    const result = await loadServer(ensemble, { workload, load: parseLoad(load) }, WARM_UP_MS, measuredSeconds * 1000);
-    // An up-to-date read takes two operations: a sync and a read.
-    throughputs.push(result.opsPerSecond / (workload === 'latest' ? 2 : 1));
-  }
-  await ensemble.stop();
+async function measureZooKeeper(settings: Settings): Promise<readonly number[]> {
+  const cases = LOADS.map(({ workload, load }) => ({ workload, load: parseLoad(load) }));
+  // It warms the JVMs up until they have stopped compiling.
+  const results = await measureLoadRound(1, cases, { voters: VOTERS, observers: 0 }, ['apache'], settings, () => {});
+  // An up-to-date read takes two operations: a sync and a read.
+  const throughputs = cases.map(
+    ({ workload }, i) => (results[i]?.[0]?.opsPerSecond ?? Number.NaN) / (workload === 'latest' ? 2 : 1),
+  );
   const standalone = await startServer('apache');
   await fillZooKeeper(standalone.members[0]?.port ?? 0, KEYS);
-  const { rssBytes } = await sampleMemory(standalone);
+  const rssBytes = await steadyRssBytes(standalone.members[0]?.pid ?? 0);
   await standalone.stop();
   const crash = await measureFailover('apache', VOTERS, 'crash');
   const pause = await measureFailover('apache', VOTERS, 'pause');
@@ -79,7 +77,7 @@ async function measureEtcd({ measuredSeconds }: Settings): Promise<readonly numb
   const throughputs: number[] = [];
   const cluster = await startEtcd(VOTERS);
   for (const { workload, load } of LOADS) {
-    throughputs.push(await loadEtcd(cluster, workload, parseLoad(load), WARM_UP_MS, measuredSeconds * 1000));
+    throughputs.push(await loadEtcd(cluster, workload, parseLoad(load), ETCD_WARM_UP_MS, measuredSeconds * 1000));
   }
   await cluster.stop();
   const standalone = await startEtcd();

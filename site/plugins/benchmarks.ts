@@ -35,6 +35,8 @@ const WORKLOADS: ReadonlyMap<string, readonly [string, string]> = new Map([
   ['get', ['Reads', 'Each request reads the 100-byte value of one of 100 znodes.']],
   ['set', ['Writes', 'Each request overwrites the 100-byte value of one of 100 znodes.']],
   ['mixed', ['Mixed reads and writes', 'Nine of ten requests read a 100-byte value, and the tenth overwrites one.']],
+  ['get-large', ['Reads of large values', 'Each request reads the 100 KB value of one of ten znodes.']],
+  ['set-large', ['Writes of large values', 'Each request overwrites the 100 KB value of one of ten znodes.']],
   ['latest', ['Up-to-date reads', 'Requests alternate between a sync and a read, so that no read is stale.']],
   ['create', ['Creating znodes', 'Each request creates a persistent znode with a 100-byte value.']],
   [
