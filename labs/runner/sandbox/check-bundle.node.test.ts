@@ -19,16 +19,16 @@ const workspace = copyWorkspace(labs);
 const reference = readText(workspace.referenceFile(lab));
 writeFileSync(workspace.learnerFile(lab), reference);
 const program = await bundleChecks(workspace, lab);
-const runner = new CheckRunner(workspace, lab, [], { program, cpuLimitsMs: { check: 2000 } });
+const runner = new CheckRunner(workspace, lab, [], { program });
 afterAll(() => {
   runner.close();
   workspace[Symbol.dispose]();
   vi.unstubAllEnvs();
 });
 
-function runWith(code: string): Promise<CheckRun> {
+function runWith(code: string, using = runner): Promise<CheckRun> {
   writeFileSync(workspace.learnerFile(lab), `${reference}\n${code}`);
-  return runner.run({ slowChecks: [] });
+  return using.run({ slowChecks: [] });
 }
 
 test('a bundle runs the current answer inside the simulated server, and reports the sources that ran', async () => {
@@ -109,6 +109,10 @@ test.each([
   ["for (;;) process.getBuiltinModule('fs').writeSync(5, Buffer.alloc(1e6));", 'crash'],
   ["for (;;) process.getBuiltinModule('fs').writeSync(5, 'not an event\\n');", 'crash'],
 ])('%s is stopped', async (code, reason) => {
-  const { checks, loadFailure } = await runWith(code);
+  // On a slow machine, filling the heap takes seconds, and must not count as hanging.
+  const cpuLimitsMs = { check: reason === 'hang' ? 2000 : 60_000 };
+  const limited = new CheckRunner(workspace, lab, [], { program, cpuLimitsMs });
+  onTestFinished(() => limited.close());
+  const { checks, loadFailure } = await runWith(code, limited);
   expect(loadFailure?.reason ?? checks.find(({ failure }) => failure)?.failure?.kind).toBe(reason);
 });
