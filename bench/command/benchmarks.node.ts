@@ -1,5 +1,4 @@
 /** The table of benchmarks: what each one measures, about how long it takes, and how to run it. */
-
 import { installedClients, measureClients } from '../clients/measure.node.js';
 import { measureFanOut } from '../fanout/measure.node.js';
 import {
@@ -19,8 +18,7 @@ import { microBenchmarks, runMicro } from '../micro/run-micro.node.js';
 import { column } from '../report/table.js';
 import { measureRestarts } from '../restart/measure.node.js';
 import { type BenchResults, DEFAULT_NODES, type Settings } from '../results.js';
-import type { Competitor } from '../servers/competitors.node.js';
-import { isApache } from '../servers/competitors.node.js';
+import { type Competitor, isApache } from '../servers/competitors.node.js';
 import { formatTopology, isStandalone, rolesOf, type Topology } from '../servers/topology.js';
 import { measureStorage } from '../storage/measure.node.js';
 import { measureSuccessors } from '../successors/measure.node.js';

@@ -40,7 +40,7 @@ test.each([
   ['restart:1:1', 'unknown benchmark'],
   ['set:1', 'expected sessions:outstanding'],
   ['set:1:1:leader', 'no member is a leader'],
-  ['get --vs apache,', 'Expected apache, ceiling or git revisions'],
+  ['get --vs apache,', 'Expected apache, netty, ceiling or git revisions'],
   ['get --only apache --node node', 'cannot be used with'],
   ['get --fault one-way', 'applies only to failover'],
   ['restart --only echo', 'stores nothing'],
