@@ -1,5 +1,4 @@
 /** The watch fan-out benchmark: the time from sending one write until the last of many watching sessions is notified. */
-
 import { type ChildProcess, fork } from 'node:child_process';
 import { join } from 'node:path';
 import { median } from '#runtime/median.js';
@@ -9,8 +8,7 @@ import { repositoryRoot, TSX_ARGS } from '../repository.node.js';
 import type { FanOutResult, MeasurementSeries, Settings } from '../results.js';
 import { inBalancedOrder, repeatRounds, TURNS, waitUntilIdle } from '../rounds.node.js';
 import { type BenchServer, startServer } from '../servers/bench-server.node.js';
-import type { Competitor } from '../servers/competitors.node.js';
-import { isApache } from '../servers/competitors.node.js';
+import { type Competitor, isApache } from '../servers/competitors.node.js';
 import type { ReceiverMessage } from './receiver.node.js';
 
 const RECEIVER = join(repositoryRoot, 'bench/fanout/receiver.node.ts');

@@ -6,7 +6,6 @@
  * returned to the operating system. For Apache's server, `jcmd` therefore also reports the live heap after garbage
  * collection.
  */
-
 import { execFile } from 'node:child_process';
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -86,7 +85,7 @@ async function measureFootprint(
 }
 
 /** Forces a garbage collection first if the server supports it. */
-export async function sampleMemory(server: BenchServer): Promise<{ rssBytes: number; heapBytes: number | null }> {
+async function sampleMemory(server: BenchServer): Promise<{ rssBytes: number; heapBytes: number | null }> {
   const { pid } = memberOf(server);
   const heapBytes = isApache(server.kind) ? await javaHeapBytes(pid) : null;
   return { rssBytes: await steadyRssBytes(pid), heapBytes };

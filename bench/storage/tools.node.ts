@@ -1,5 +1,4 @@
 /** Times the data file tools: `zoowalk files` and its counterparts in Apache ZooKeeper. */
-
 import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
