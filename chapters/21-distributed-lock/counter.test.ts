@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { Counter } from '#21-distributed-lock/counter.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
+import { costInWrites } from '#tests/workloads/cost-in-writes.js';
 import { injectFaultAtEachStep } from '#tests/workloads/fault-at-each-step.js';
 
 async function start() {
@@ -62,13 +63,7 @@ test.each(['the connection breaks', 'the server is killed'])(
 test('an update in a loop takes as long as one write', async () => {
   const { zoo, alice } = await start();
   const counter = new Counter(alice, '/count');
-  const timeOf = async (step: () => Promise<unknown>): Promise<number> => {
-    const startMs = alice.world.clock.monotonicMs();
-    for (let i = 0; i < 100; i++) await step();
-    return alice.world.clock.monotonicMs() - startMs;
-  };
-  const addsMs = await zoo.settle(timeOf(() => counter.add(1)));
-  expect(addsMs / (await zoo.settle(timeOf(() => alice.setData('/', ''))))).toBeLessThan(1.25);
+  expect(await zoo.settle(costInWrites(alice, () => counter.add(1)))).toBeLessThan(1.25);
 });
 
 test('a later update does not rely on an old read, whose version a new node may have too', async () => {

@@ -7,6 +7,7 @@ import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { Queue, type QueueItem } from '#21-distributed-lock/queue.js';
 import { SimulatedServer } from '#simulator/cluster/server/simulated-server.js';
 import { ClientFixture, stat } from '#tests/fixtures/client-fixture.js';
+import { costInWrites } from '#tests/workloads/cost-in-writes.js';
 import { injectFaultAtEachStep } from '#tests/workloads/fault-at-each-step.js';
 
 async function start() {
@@ -108,6 +109,22 @@ describe('Queue', () => {
     expect(await zoo.settle(queue.size())).toBe(2);
   });
 
+  test('a put in a loop takes as long as one write', async () => {
+    const { zoo, alice } = await start();
+    const queue = new Queue(alice, '/jobs');
+    expect(await zoo.settle(costInWrites(alice, () => queue.put('x')))).toBeLessThan(1.25);
+  });
+
+  test('a loop of puts stops at the limit', async () => {
+    const { zoo, alice } = await start();
+    const queue = new Queue(alice, '/jobs', { maxItems: 3 });
+    const fill = async (): Promise<void> => {
+      for (let i = 0; i < 5; i++) await queue.put('x', { timeoutMs: 1000 });
+    };
+    await expect(zoo.settle(fill())).rejects.toMatchObject({ code: ErrorCode.RequestTimeout, outcome: 'notDone' });
+    expect(await zoo.settle(queue.size())).toBe(3);
+  });
+
   test("reports an error when the listing exceeds the client's frame limit", async () => {
     const { zoo, alice } = await start();
     const queue = new Queue(alice, '/jobs');
@@ -140,6 +157,17 @@ describe('with a connection loss at any step,', () => {
       expect([countDescendants('/jobs/entries'), countDescendants('/jobs')]).toEqual([1, 3]);
     });
     expect(steps).toBeGreaterThan(10);
+  });
+
+  test('a loop of puts adds each item exactly once', async () => {
+    const fill = async ({ alice }: Run) => {
+      const queue = new Queue(alice, '/jobs', { maxItems: 3 });
+      for (const job of ['1', '2', '3']) await queue.put(job);
+    };
+    await injectFaultAtEachStep(start, fill, breakConnection, async ({ zoo, countDescendants }) => {
+      await zoo.simulation.runFor(5000);
+      expect([countDescendants('/jobs/entries'), countDescendants('/jobs')]).toEqual([3, 5]);
+    });
   });
 
   const startWithItem = async () => {

@@ -47,3 +47,17 @@ test.each([1, 2, 3, 4, 5])(
     expect(retainedBytes).toBe(0);
   },
 );
+
+test('small chunks share a write, and a large one is not copied', () => {
+  const written: Uint8Array[] = [];
+  const socket = { unsentBytes: 0, write: (bytes: Uint8Array) => written.push(bytes) > 0 };
+  const queue = new SendQueue(socket, { retain: () => {}, release: () => {} });
+  const value = new Uint8Array(100_000);
+  for (const chunk of [new Uint8Array(10), new Uint8Array(20), value]) queue.push(chunk);
+  queue.send();
+  expect(written.map((bytes) => [bytes.length, bytes.buffer === value.buffer])).toEqual([
+    [30, false],
+    [65_536, true],
+    [34_464, true],
+  ]);
+});
