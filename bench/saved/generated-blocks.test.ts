@@ -35,6 +35,16 @@ test('a fixed rate shows the percentiles, and names a server that did not sustai
   ]);
 });
 
+test('a note appears once, with the rows that it applies to', () => {
+  const notesFor = (...nettySpeeds: number[]): string[] => {
+    const loads = nettySpeeds.map((netty, i) => sampleLoad(`get ${i + 1}:1`, [[2000, 1000, netty]]));
+    const run = sampleRun({ servers: ['ours', 'apache', 'netty'], loads });
+    return block('standalone-throughput', run).filter((line) => !line.startsWith('|'));
+  };
+  expect(notesFor(1500, 500, 1500)).toEqual([expect.stringMatching(/^`get 1:1`; `get 3:1`: .* with Netty/)]);
+  expect(notesFor(1500, 1500)).toEqual([expect.stringMatching(/^All rows: .* with Netty/)]);
+});
+
 test('a failover that timed out is a lower bound', () => {
   const failover = {
     name: '',
@@ -69,4 +79,23 @@ test('Zoowalk is behind only where the difference repeats', () => {
 
 test('a table gives no value for a level ratio', () => {
   expect(block('standalone-throughput', against100('set 1:1', 140, 220, 230))[1]).toContain('| level (0.40 to 9.27) |');
+});
+
+test('the comparison with etcd shows medians and its method, between the comments of MDX', () => {
+  const rounds = [
+    [900, 10],
+    [2000, 30],
+    [1234, 20],
+  ];
+  const successors = { titles: ['ZooKeeper', 'etcd'], figures: [{ name: 'writes/s', rounds }] };
+  const page = '{/* results: successors */} old {/* end of results */}';
+  expect(updateGeneratedBlocks(page, samplePage(get, sampleRun({ successors }))).split(/\n+/)).toEqual([
+    '{/* results: successors */}',
+    '| Measurement | ZooKeeper | etcd |',
+    '| --- | --- | --- |',
+    '| writes/s | 1,230 | 20 |',
+    'Each figure is the median of 3 rounds, on 2 cores (Some CPU) on January 1, 2026.',
+    '{/* end of results */}',
+  ]);
+  expect(() => updateGeneratedBlocks(page, samplePage(get))).toThrow('no results for "successors"');
 });

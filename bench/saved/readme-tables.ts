@@ -49,8 +49,16 @@ export function formatSection(measurements: Measurements): string {
       rows.map((row) => header.map((title) => row[title] ?? 'not measured')),
     ),
     ...(measurements.some(({ setup }) => setup?.isGeneratorBusy) ? [BUSY_NOTE] : []),
-    ...measurements.flatMap((measurement) => measurement.notes.map((note) => `${titleOf(measurement)}: ${note}`)),
+    ...formatNotes(measurements),
   ].join('\n\n');
+}
+
+/** Each note appears once, after the rows that it applies to. */
+function formatNotes(measurements: Measurements): string[] {
+  return [...new Set(measurements.flatMap(({ notes }) => notes))].map((note) => {
+    const titles = measurements.filter(({ notes }) => notes.includes(note)).map(titleOf);
+    return `${titles.length === measurements.length ? 'All rows' : titles.join('; ')}: ${note}`;
+  });
 }
 
 export const formatMarkdownTable = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
