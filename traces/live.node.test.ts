@@ -15,9 +15,12 @@ const QUICK_SCENARIOS = ['zab-recovery', 'stale-ack', 'first-request', 'lock'];
 const methodsOf = ({ steps }: Trace) => steps.map(({ apache }) => apache?.stack[0].name);
 const linesOf = ({ steps }: Trace) => steps.map(({ apache }) => apache?.stack[0].url);
 
-/** Up to the leader's `processAck`, because timing decides whether its own ACK or a follower's completes a quorum. */
-const ourStacksOf = ({ steps }: Trace) =>
-  steps.map(({ ours }) => ours?.stack.join(' ').replace(/(?<=LeaderZooKeeperServer\.processAck) .*/, ''));
+/**
+ * Timing decides who calls these: whether the leader's own ACK or a follower's completes a quorum, and whether a frame is
+ * read as it arrives or in the connection's next turn.
+ */
+const CALLERS_BY_TIMING = /(?<=LeaderZooKeeperServer\.processAck|ServerCnxn\.data) .*/;
+const ourStacksOf = ({ steps }: Trace) => steps.map(({ ours }) => ours?.stack.join(' ').replace(CALLERS_BY_TIMING, ''));
 
 describeWithPeers([peers.apacheServer, peers.curator], 'real servers', () => {
   test.each(isExhaustive ? scenarioNames() : QUICK_SCENARIOS)('take the steps of %s', async (name) => {
