@@ -90,7 +90,8 @@ export class Laptop {
     execFileSync(COMPILER, ['-shared', '-o', library, '-xc', '-', '-ladvapi32'], { input: PROCESS_PRNG });
     writeFileSync(join(drive, 'no-keepalive.cjs'), NO_KEEPALIVE);
     const node = ['--platform=win-64', '--override-channels', '--channel=conda-forge', 'nodejs=26'];
-    execFileSync('micromamba', ['create', '--yes', '--quiet', '--prefix', join(drive, 'nodejs'), ...node]);
+    // With `--quiet`, it does not say why it fails.
+    execFileSync('micromamba', ['create', '--yes', '--prefix', join(drive, 'nodejs'), ...node]);
     execFileSync('git', ['clone', '--quiet', '--config=core.autocrlf=true', projectPath(), this.project]);
     const download = ['ci', '--os=win32', '--cpu=x64', '--ignore-scripts', '--no-audit'];
     execFileSync(...commandLine('npm', download), { cwd: this.project });
