@@ -24,6 +24,8 @@ const SNAP_COUNT = 60;
 const LARGE_BYTES = 300_000;
 const EARLY = ['/early0', '/early1', '/early2'];
 const LATE = ['/late0', '/late1', '/late2'];
+/** The snapshot's first write holds its parent, whose children never change otherwise. The node itself comes last. */
+const ONLY_CHILD = '/large0/only';
 
 export type Workload = (stage: WorkloadContext) => Promise<void>;
 
@@ -32,6 +34,7 @@ interface WorkloadContext {
   /** The writers. Each may own ephemeral nodes under all six parents. */
   readonly clients: readonly ZooKeeper[];
   isSnapshotStarted(): boolean;
+  isSnapshotPartlyWritten(): boolean;
   isSnapshotDone(): boolean;
 }
 
@@ -40,6 +43,7 @@ export async function expectSameTreeAfterRestart(attempt: SimulatedAttempt, work
   // The log has a disk of its own, so that writes stay fast while the snapshot is slow.
   zoo.machine.disk.mount('/datalog');
   let snapshot: 'none' | 'begun' | 'done' = 'none';
+  let isPartlyWritten = false;
   await zoo.settle(zoo.start());
   const clients = await zoo.settle(Promise.all(['alice', 'bob', 'carol'].map((name) => zoo.connect(name))));
   const [alice] = clients as [ZooKeeper];
@@ -54,6 +58,7 @@ export async function expectSameTreeAfterRestart(attempt: SimulatedAttempt, work
       snapshot = 'begun';
       attempt.record('a snapshot starts');
     }
+    if (event.kind === 'write' && event.path.includes('unfinished.snapshot')) isPartlyWritten = true;
     if (snapshot === 'begun' && event.kind === 'rename' && event.path.includes('unfinished.snapshot')) {
       snapshot = 'done';
       attempt.record('the snapshot completes');
@@ -63,6 +68,7 @@ export async function expectSameTreeAfterRestart(attempt: SimulatedAttempt, work
     attempt,
     clients,
     isSnapshotStarted: () => snapshot !== 'none',
+    isSnapshotPartlyWritten: () => isPartlyWritten,
     isSnapshotDone: () => snapshot === 'done',
   });
   const before = zoo.nodes();
@@ -72,9 +78,23 @@ export async function expectSameTreeAfterRestart(attempt: SimulatedAttempt, work
 }
 
 /** All clients create, update and delete nodes under all six parents, in bursts, until the snapshot completes. */
-export async function busyWriters({ attempt, clients, isSnapshotDone }: WorkloadContext): Promise<void> {
+export async function busyWriters({
+  attempt,
+  clients,
+  isSnapshotPartlyWritten,
+  isSnapshotDone,
+}: WorkloadContext): Promise<void> {
   const { zoo, random } = attempt;
+  const [alice] = clients as [ZooKeeper];
+  await zoo.settle(alice.create(ONLY_CHILD));
+  let hasOnlyChild = true;
   for (let burst = 0; burst < MAX_BURSTS && !isSnapshotDone(); burst++) {
+    // Under a busy parent, a later write would repair the pzxid that the replay of such a delete missed.
+    if (hasOnlyChild && isSnapshotPartlyWritten()) {
+      attempt.record(`alice deletes ${ONLY_CHILD}. The snapshot has its parent already, and will not have the node`);
+      await zoo.settle(alice.delete(ONLY_CHILD));
+      hasOnlyChild = false;
+    }
     const requests: Promise<unknown>[] = [];
     for (const client of clients) for (let i = 0; i < 3; i++) requests.push(write(client));
     await zoo.settle(Promise.allSettled(requests));
