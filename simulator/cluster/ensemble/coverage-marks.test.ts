@@ -19,19 +19,22 @@ const DEPOSED_LEADER: EnsemblePlan = {
   features: ['short sessions'],
 };
 
-test('every invariant holds under any faults, and the runs reach every coverage mark', async () => {
-  const seen = new Set<string>();
-  const swarm = Array.from({ length: SEEDS }, (_, index) => createSwarmPlan(index + 1));
-  for (const each of [DEPOSED_LEADER, ...swarm]) {
-    const run = await runEnsemblePlan(each);
-    if (run.violation) {
-      const { plan, violation } = await shrinkEnsemblePlan(run);
-      expect.fail(
-        `Invariant ${violation?.invariant} violated: ${violation?.details}.\n${formatPlan(plan)}\n${formatEnsembleDiagram(run)}`,
-      );
-    }
-    for (const [mark, times] of countCoverageMarks(run)) if (times > 0) seen.add(mark);
+const PLANS = [DEPOSED_LEADER, ...Array.from({ length: SEEDS }, (_, index) => createSwarmPlan(index + 1))];
+const seen = new Set<string>();
+
+// One test each, because on a slow machine they would together be taken for a hang.
+test.each(PLANS)('every invariant holds under the faults of plan %#', async (each) => {
+  const run = await runEnsemblePlan(each);
+  if (run.violation) {
+    const { plan, violation } = await shrinkEnsemblePlan(run);
+    expect.fail(
+      `Invariant ${violation?.invariant} violated: ${violation?.details}.\n${formatPlan(plan)}\n${formatEnsembleDiagram(run)}`,
+    );
   }
-  expect(COVERAGE_MARKS.filter((mark) => !seen.has(mark))).toEqual([]);
+  for (const [mark, times] of countCoverageMarks(run)) if (times > 0) seen.add(mark);
   proves('ZB-07', 'ZB-15', 'SY-14');
+});
+
+test('the runs above reach every coverage mark', () => {
+  expect(COVERAGE_MARKS.filter((mark) => !seen.has(mark))).toEqual([]);
 });
