@@ -21,9 +21,9 @@ const DEPOSED_LEADER: EnsemblePlan = {
 
 const PLANS = [DEPOSED_LEADER, ...Array.from({ length: SEEDS }, (_, index) => createSwarmPlan(index + 1))];
 const seen = new Set<string>();
+const passed = new Set<EnsemblePlan>();
 
-// One test each, because on a slow machine they would together be taken for a hang.
-test.each(PLANS)('every invariant holds under the faults of plan %#', async (each) => {
+async function check(each: EnsemblePlan) {
   const run = await runEnsemblePlan(each);
   if (run.violation) {
     const { plan, violation } = await shrinkEnsemblePlan(run);
@@ -32,9 +32,14 @@ test.each(PLANS)('every invariant holds under the faults of plan %#', async (eac
     );
   }
   for (const [mark, times] of countCoverageMarks(run)) if (times > 0) seen.add(mark);
-  proves('ZB-07', 'ZB-15', 'SY-14');
-});
+  passed.add(each);
+}
 
-test('the runs above reach every coverage mark', () => {
+// One test each, because on a slow machine they would together be taken for a hang.
+test.each(PLANS)('every invariant holds under the faults of plan %#', (plan) => check(plan));
+
+test('the plans reach every coverage mark', async () => {
+  proves('ZB-07', 'ZB-15', 'SY-14');
+  for (const plan of PLANS) if (!passed.has(plan)) await check(plan);
   expect(COVERAGE_MARKS.filter((mark) => !seen.has(mark))).toEqual([]);
 });
