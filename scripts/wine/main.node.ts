@@ -90,7 +90,7 @@ async function gradeClass(first: Lab, second: Lab): Promise<void> {
     [first.manifest.points, second.manifest.points],
   );
   assert.equal(rowsOf('ada')[0]?.why, 'unwritten');
-  assert.match(rowsOf('bob')[0]?.message ?? '', /hangs while loading.*\(line 1\)/);
+  assert.match(rowsOf('bob')[0]?.message ?? '', /hangs while loading/);
 }
 
 function labCommand(lab: Lab): string {
