@@ -1,12 +1,13 @@
 import { availableParallelism } from 'node:os';
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config';
 import { LongFirstSequencer, TEST_FILES, testFilesOf } from './scripts/test-files.node.js';
+import { isExhaustive } from './tests/harness/test-seed.node.js';
 
 /**
  * Only reports hangs, so even a slow machine stays far below it. Timeouts inside a test, which can say what they were
- * waiting for, are shorter and fire first.
+ * waiting for, are shorter and fire first. In the exhaustive run, a test can have many times as much work.
  */
-const GUARD_MS = 300_000;
+const GUARD_MS = isExhaustive ? 3_600_000 : 300_000;
 
 /** Vitest does not pass `--exclude` on to projects. */
 const inheritCliExclude: Plugin = {

@@ -75,19 +75,15 @@ export class StoryChecker<Run extends { readonly frames: readonly { readonly atM
     await this.checkFaults(subject, seed);
   }
 
-  /**
-   * Injects each fault at each step of the default story. Only the exhaustive run tries more than a sample.
-   * @param part one-based. The faults are dealt out to `partCount` parts
-   */
-  async checkFaults<Action>(subject: Subject<Run, Action>, seed: number, part = 1, partCount = 1): Promise<void> {
+  /** Injects each fault at each step of the default story. Only the exhaustive run tries more than a sample. */
+  async checkFaults<Action>(subject: Subject<Run, Action>, seed: number): Promise<void> {
     const { run, story } = await subject.tell({ seed });
     const all = [...new Set(story.steps.map((step) => actionFrameOf(step, run.frames)))].flatMap((afterFrame) =>
       subject.faults(run, afterFrame).map((action) => ({ afterFrame, action })),
     );
     const random = new SeededRandom(`${subject.name} faults`);
     const tried = isExhaustive ? all : Array.from({ length: SAMPLED_FAULTS }, () => random.pick(all));
-    const dealt = tried.filter((_, index) => index % partCount === part - 1);
-    for (const action of dealt) await this.check(subject, { seed, actions: [action] });
+    for (const action of tried) await this.check(subject, { seed, actions: [action] });
   }
 
   /** Each variation has a random seed and options, and is told again after each of up to three actions of a reader. */

@@ -18,7 +18,6 @@ import { unappliedProposal } from '#simulator/scenarios/29-zab/bugs/unapplied-pr
 import { twoLeaders } from '#simulator/scenarios/29-zab/two-leaders.js';
 import { claim, ENSEMBLE_CLAIMS, ensembleSubject } from '#tests/harness/ensemble-stories.js';
 import { StoryChecker } from '#tests/harness/story-checks.js';
-import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
 const isKept = ({ storage }: LogCell): boolean => storage !== 'discarded';
 const isDurable = ({ storage }: LogCell): boolean => storage === 'durable' || storage === 'snapshot';
@@ -144,9 +143,6 @@ const CLAIMS = [
 ];
 const checker = new StoryChecker([...ENSEMBLE_CLAIMS, ...CLAIMS]);
 
-/** With five servers, every fault at every step would outlast one test's time limit. */
-const FAULT_PARTS = isExhaustive ? [1, 2, 3, 4] : [1];
-
 describe.each([
   ['early-ack', earlyAck, 'A committed write is gone', 'so the next quorum had it too'],
   ['early-epoch', earlyEpoch, 'An acknowledged write is gone', 'the server with the write won'],
@@ -168,9 +164,7 @@ describe.each([
   });
 
   test('stays true with other seeds and options', () => checker.checkVariations(subject, 2));
-  test.each(FAULT_PARTS)('stays true when the reader interferes, part %i', (part) =>
-    checker.checkFaults(subject, 7, part, FAULT_PARTS.length),
-  );
+  test('stays true when the reader interferes', () => checker.checkFaults(subject, 7));
 });
 
 test.each([
