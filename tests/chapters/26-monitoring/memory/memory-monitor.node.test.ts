@@ -13,7 +13,7 @@ import { programArguments, startZoowalkProcess, type ZoowalkProcess } from '#tes
 
 const folder = suiteDirectory();
 
-const HEAP_WARNING = /the heap is at \d+% \(\d+ of 96 MiB\).*NODE_OPTIONS=--max-old-space-size=192/;
+const HEAP_WARNING = /the heap is at \d+% \(\d+ of 48 MiB\).*NODE_OPTIONS=--max-old-space-size=96/;
 /** V8 runs a full collection after each MiB of allocation, so the server sees its heap fill however busy the machine is. */
 const MEASURE_EVERY_MEBIBYTE = [
   '--max-semi-space-size=1',
@@ -32,19 +32,27 @@ const start = (heapMebibytes: number, name: string, ...flags: string[]): Promise
 const connect = (server: ZoowalkProcess): Promise<RawSession> => openSession(server.port, { timeoutMs: 40_000 });
 
 test('a filling heap causes a warning, and a restart with too small a heap exits with advice', async () => {
-  await using server = await start(96, 'full');
+  await using server = await start(48, 'full');
   using session = await connect(server);
   // If there is no warning, the loop ends when the server aborts and the request fails.
   for (let i = 0; !HEAP_WARNING.test(server.logText()); i++) await createNode(session, pathOf(i));
   const mntr = await sendFourLetterWord(server.port, 'mntr');
-  expect(mntr).toContain(`zk_heap_limit_bytes\t${96 * 0x10_0000}\n`);
-  expect(Number(/zk_heap_used_bytes\t(\d+)/.exec(mntr)?.[1])).toBeGreaterThan(48 * 0x10_0000);
+  expect(mntr).toContain(`zk_heap_limit_bytes\t${48 * 0x10_0000}\n`);
+  expect(Number(/zk_heap_used_bytes\t(\d+)/.exec(mntr)?.[1])).toBeGreaterThan(24 * 0x10_0000);
   await server.kill();
 
   // The default young generation can overflow this heap between two measurements, so V8 may abort after the advice.
-  await expect(start(64, 'full')).rejects.toThrow(/the process exited[\s\S]*NODE_OPTIONS=--max-old-space-size=128/);
+  await expect(start(32, 'full')).rejects.toThrow(/the process exited[\s\S]*NODE_OPTIONS=--max-old-space-size=64/);
+});
+
+test('a server whose data does not fit gives up before V8 does', async () => {
+  await using server = await start(512, 'large');
+  using session = await connect(server);
+  for (let i = 0; i < 9000; i++) await createNode(session, pathOf(i));
+  await server.kill();
+
   // V8 loses about 3 MiB to fragmentation, so it could abort a much smaller heap before that is 92% full.
-  const loading = start(64, 'full', ...MEASURE_EVERY_MEBIBYTE);
+  const loading = start(64, 'large', ...MEASURE_EVERY_MEBIBYTE);
   await expect(loading).rejects.toThrow(/the data does not fit in memory.*NODE_OPTIONS=--max-old-space-size=128/);
   // Node.js may collect garbage inside `process.exit`, and V8 then aborts because the heap is still full.
   await expect(loading).rejects.toThrow(/the process exited with (?:1\n|SIGABRT\n[\s\S]*node::Environment::Exit)/);
