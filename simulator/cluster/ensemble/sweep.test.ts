@@ -6,8 +6,6 @@ import { SWEEP_SCHEDULES } from '#simulator/cluster/ensemble/sweep-schedules.js'
 import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
 const RUNS_IN_CI = 250;
-/** Each part must end within the time limit of one test. */
-const PARTS = isExhaustive ? 8 : 1;
 
 /** What a server logs within the window. A change to the servers can shift that moment. */
 const SUBJECTS = {
@@ -45,10 +43,9 @@ test.each(LOGGED)('the window of $name contains its subject', async (schedule) =
   expect(messages.join('\n')).toMatch(SUBJECTS[schedule.name as keyof typeof SUBJECTS] ?? expect.unreachable());
 });
 
-test.each([...Array(PARTS).keys()])('every invariant holds with a fault at any I/O step (part %i)', async (part) => {
+test('every invariant holds with a fault at any I/O step', async () => {
   const plans = (await createSweepPlans()).slice(0, isExhaustive ? undefined : RUNS_IN_CI);
   for (const [index, plan] of plans.entries()) {
-    if (index % PARTS !== part) continue;
     const { violation, faults } = await runEnsemblePlan(plan);
     const command = `npm run sim -- --sweep --seed ${index + 1}`;
     expect(violation, command).toBeNull();
