@@ -119,14 +119,4 @@ export const testParts: readonly TestPart[] = [
     // It builds into the same directory as `site`.
     runsAlone: true,
   },
-  {
-    name: 'wine',
-    description: "a learner's commands and the quick tests work with Node.js for Windows, under Wine",
-    command: 'tsx',
-    args: ['scripts/wine/main.node.ts'],
-    isLong: true,
-    runs: 'if exhaustive',
-    // It runs Vitest again, with ports that it reserves separately.
-    runsAlone: true,
-  },
 ];

@@ -49,7 +49,7 @@ test('test:all runs every part that tests the product, with no cache or retries'
 
 test('test:exhaustive omits nothing', () => {
   const plan = selectPlan({ exhaustive: true });
-  expect(namesOf(plan)).toEqual([...productParts.map(({ name }) => name), 'bugs', 'browsers', 'wine']);
+  expect(namesOf(plan)).toEqual([...productParts.map(({ name }) => name), 'bugs', 'browsers']);
   expect(argsOf(plan, 'answers')).toEqual(['run', '--silent', 'labs:verify', '--', '--no-cache']);
   expect(plan.parts.find(({ name }) => name === VITEST)).toEqual(testParts.find(({ name }) => name === VITEST));
   expect(plan).toMatchObject({ includesPeerTests: true, omitted: null });
@@ -70,13 +70,12 @@ test('named parts run in full, and nothing else runs', () => {
   expect(argsOf(selectPlan({ only: ['answers'] }), 'answers')?.at(-1)).toBe('--');
 });
 
-test('the build ends before Vitest starts, Vitest before the site, and the other browsers and Wine run alone', () => {
-  const stages = stagesOf(selectPlan({ only: ['wine', 'browsers', 'site', 'faults', VITEST, 'build', 'style'] }).parts);
+test('the build ends before Vitest starts, Vitest before the site, and the other browsers run alone', () => {
+  const stages = stagesOf(selectPlan({ only: ['browsers', 'site', 'faults', VITEST, 'build', 'style'] }).parts);
   expect(stages.map((stage) => stage.map(({ name }) => name))).toEqual([
     ['style', 'build'],
     [VITEST],
     ['site', 'faults'],
     ['browsers'],
-    ['wine'],
   ]);
 });

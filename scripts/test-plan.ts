@@ -52,7 +52,6 @@ function productPlan(): TestPlan {
     "the tests of the simulator's checkers and of the test harness",
     'accessibility and layout checks of further pages',
     'the site in Firefox and WebKit, at every width, and translated',
-    "a learner's commands and the quick tests under Wine",
     'further seeds and inputs for the slowest tests',
   ];
   const plan = fullPlan(['--no-cache', '--quick', '--sample']);

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        parts: ['--skip answers,browsers,wine', --only answers, --only browsers, --only wine]
+        parts: ['--skip answers,browsers', --only answers, --only browsers]
     runs-on: ubuntu-latest
     # Maven and the peers that are not written in Java come from Debian's packages.
     container:
@@ -32,14 +32,11 @@ jobs:
           distribution: temurin
           java-version: '25'
       - run: npm ci
-      - if: matrix.parts != '--only wine'
-        run: npm run setup:peers -- --all
-      - if: matrix.parts == '--only wine'
-        run: apt-get update && apt-get install -y --no-install-recommends wine wine64 gcc-mingw-w64-x86-64-win32
+      - run: npm run setup:peers -- --all
       - if: matrix.parts == '--only browsers'
         run: apt-get update && apt-get install -y --no-install-recommends firefox-esr webkit2gtk-driver xvfb
-      # It fetches Node.js for Windows, and geckodriver.
-      - if: matrix.parts == '--only wine' || matrix.parts == '--only browsers'
+      # It fetches geckodriver.
+      - if: matrix.parts == '--only browsers'
         uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -10,9 +10,6 @@ export const isLinux: boolean = process.platform === 'linux';
 /** Windows has no permission bits and no bash, and a process there cannot handle a signal from another process. */
 export const isWindows: boolean = process.platform === 'win32';
 
-/** For a test that fails because Wine differs from Windows. Give the difference as the reason for skipping it. */
-export const isWine: boolean = isWindows && 'WINECONFIGDIR' in process.env;
-
 /** A container often lacks `::1`, although a server in it can listen on `::`. */
 export const hasIpv6: boolean = Object.values(networkInterfaces())
   .flat()

@@ -2,7 +2,6 @@ import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from '
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { copyTree, removeTree } from '#runtime/node/file-tree.node.js';
-import { isWine } from '#tests/harness/platform.node.js';
 import { testDirectory } from '#tests/harness/temp-directories.node.js';
 
 function createTree(): string {
@@ -20,16 +19,14 @@ test('copies what the filter includes, and creates the parents', () => {
   expect(readdirSync(join(root, 'c'))).toEqual(['é']);
 });
 
-test('leaves out a link that leads nowhere', ({ skip }) => {
-  skip(isWine, 'Wine has no junctions');
+test('leaves out a link that leads nowhere', () => {
   const root = createTree();
   symlinkSync(join(root, 'missing'), join(root, 'a', 'empty', '.#lock'), 'junction');
   copyTree(join(root, 'a'), join(root, 'b'));
   expect(readdirSync(join(root, 'b', 'empty'))).toEqual([]);
 });
 
-test('removes a tree, but not what it links to, and accepts a missing path', ({ skip }) => {
-  skip(isWine, 'Wine has no junctions');
+test('removes a tree, but not what it links to, and accepts a missing path', () => {
   const [root, linked] = [createTree(), createTree()];
   symlinkSync(linked, join(root, 'node_modules'), 'junction');
   removeTree(root);

@@ -6,7 +6,7 @@ import { type Connection, type ConnectionHandler, type Listener, NetworkError } 
 import { REAL_CLOCK } from '#runtime/node/real-clock.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { RealNetwork } from '#runtime/node/real-network.node.js';
-import { hasIpv6, isLinux, isWine } from '#tests/harness/platform.node.js';
+import { hasIpv6, isLinux } from '#tests/harness/platform.node.js';
 
 type LookupCallback = (error: Error | null, addresses: readonly { address: string; family: number }[]) => void;
 
@@ -266,8 +266,7 @@ describe('a connection', () => {
     client.destroy();
   });
 
-  test('closes with an error when the peer resets it', async ({ skip }) => {
-    skip(isWine, 'Wine reports a reset as a normal close');
+  test('closes with an error when the peer resets it', async () => {
     const serverHandler = new Recorder();
     const listener = await listen((connection) => connection.setHandler(serverHandler));
     const socket = net.connect(listener.address.port, '127.0.0.1');
