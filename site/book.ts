@@ -177,8 +177,12 @@ export const appendices: readonly string[] = [
 /** The introduction to the labs. */
 export const labsPage = 'labs/README.md';
 
-/** The course plan. */
-export const teachersPage = 'site/for-teachers.md';
+/** The course plan, its questions, and the guide to grading. */
+export const teachersPages: readonly string[] = [
+  'site/for-teachers.md',
+  'site/for-teachers/questions.md',
+  'site/for-teachers/grading.md',
+];
 
 /** The guide to `npm run bug`. */
 export const bugsPage = 'site/find-the-bug.md';
@@ -241,7 +245,7 @@ export function allPages(): string[] {
     ...chapters.flatMap(({ pages }) => pages.map(({ file }) => file)),
     ...chapters.flatMap(({ facts }) => (facts === null ? [] : [facts])),
     labsPage,
-    teachersPage,
+    ...teachersPages,
     bugsPage,
     ...appendices,
     ...manual,

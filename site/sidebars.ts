@@ -11,7 +11,7 @@ import {
   pageId,
   parts,
   routesPage,
-  teachersPage,
+  teachersPages,
   zabSteps,
 } from './book';
 import { EVENING_TITLE } from './src/routes/steps';
@@ -50,7 +50,7 @@ const sidebars: SidebarsConfig = {
   ],
   labs: [
     { type: 'doc', id: pageId(labsPage), label: 'How a lab works' },
-    { type: 'doc', id: pageId(teachersPage) },
+    ...teachersPages.map(pageId),
     ...labs.map(({ page }) => ({ type: 'doc' as const, id: pageId(page) })),
     // The capstone is the last lab. As a category, it could not be checked off.
     ...zabSteps.map(({ page }) => ({ type: 'doc' as const, id: pageId(page), className: 'margin-left--md' })),

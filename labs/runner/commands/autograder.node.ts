@@ -27,7 +27,7 @@ export async function autograder(lab: Lab, flags: AutograderFlags): Promise<void
   writeFileSync(zip, createGradescopeZip(await loadLabs(), lab, seeds, gradingFlags));
   writeFileSync(workflow, renderWorkflow(lab, gradingFlags));
   console.log(`\n${zip}\n  Gradescope: upload it as the autograder, with the base image Ubuntu 22.04 or later.`);
-  console.log(`\n${workflow}\n  GitHub Actions: add it to a template repository (see site/for-teachers.md).`);
+  console.log(`\n${workflow}\n  GitHub Actions: add it to a template repository (see site/for-teachers/grading.md).`);
   if (seeds !== null) console.log(`\nThe zip adds runs that are derived from your seeds. The workflow does not.`);
 }
 

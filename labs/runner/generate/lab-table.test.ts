@@ -42,10 +42,11 @@ test('withLabTable replaces only the table', async () => {
   ]);
 });
 
-test('every wrong answer named on the page for teachers exists', async () => {
+test('every wrong answer named in the course plan or its questions exists', async () => {
   const labs = await loadLabs();
-  const page = readText(projectWorkspace.path('site', 'for-teachers.md'));
-  const named = [...page.matchAll(/npm run lab (\d\d) wrong ([\w-]+)/g)].map(([, number, name]) => ({ number, name }));
+  const pages = ['for-teachers.md', 'for-teachers/questions.md'];
+  const text = pages.map((page) => readText(projectWorkspace.path('site', page))).join('\n');
+  const named = [...text.matchAll(/npm run lab (\d\d) wrong ([\w-]+)/g)].map(([, number, name]) => ({ number, name }));
   const missing = named.filter(({ number, name }) => {
     const folder = labs.find((lab) => lab.number === number)?.folder ?? '';
     const wrong = readdirSync(projectWorkspace.path('solutions', folder, 'wrong'));
