@@ -5,7 +5,7 @@ export default defineLab({
   goal: 'Establish a new epoch that fences off all earlier leaders and loses no acknowledged write.',
   file: 'new-epoch.ts',
   effortMinutes: [60, 120],
-  after: ['14', '15'],
+  after: ['14'],
   points: 25,
   simulations: ['leader-failover', 'three-servers'],
   gaps: [
