@@ -1,16 +1,17 @@
 /**
- * `node scripts/launch.cjs PROGRAM ARGS…`: starts the program of an npm script, or says in one sentence what to install
- * first. It also evens out the differences between shells and package managers. Without a program, it only checks the
- * version of Node.js.
+ * `node scripts/launch.cjs PROGRAM ARGS…`: starts the program of an npm script. In a fresh clone it installs the packages
+ * first, and otherwise it says in one sentence what is missing. It also evens out the differences between shells and
+ * package managers. Without a program, it only checks the version of Node.js.
  *
  * The program runs in this process, so signals and exit codes are its own. Node.js 12 must be able to parse this file,
  * and it can use no package.
  */
-if (Number.parseInt(process.versions.node, 10) < 26) {
-  fail(`Node.js ${process.versions.node} is too old: install 26 or later, and then run npm ci.`, 'Node.js');
+const [major, minor] = process.versions.node.split('.').map(Number);
+if (major < 26 || (major === 26 && minor < 3)) {
+  fail(`Node.js ${process.versions.node} is too old: install 26.3 or later.`, 'Node.js');
 }
 
-const { existsSync, readFileSync } = require('node:fs');
+const { existsSync, mkdirSync, readFileSync, rmSync } = require('node:fs');
 const { runMain } = require('node:module');
 const { join } = require('node:path');
 
@@ -21,7 +22,9 @@ if (program !== undefined) launch();
 function launch() {
   const isBundle = program.startsWith('dist/');
   // The packed package and a pruned checkout have only the bundle. A full checkout may have to run newer sources.
-  const problem = isBundle && has(program) && !has('node_modules/tsx') ? null : findPackageProblem();
+  const needsPackages = !isBundle || !has(program) || has('node_modules/tsx');
+  if (needsPackages && !has('node_modules')) installPackages();
+  const problem = needsPackages ? findPackageProblem() : null;
   // With this setting, which --omit=dev also makes, npm skips dev dependencies, and the project has no others.
   if (problem !== null) fail(`${problem}: run npm ci${process.env.NODE_ENV === 'production' ? ' --include=dev' : ''}.`);
   if (isBundle && !has(program)) fail('Zoowalk has not been built yet: run npm run build.');
@@ -31,6 +34,20 @@ function launch() {
   process.argv.splice(1, Infinity, join(project, program), ...normalizeArgs(args));
   if (program.endsWith('.ts')) import('tsx').then(() => runMain());
   else process.nextTick(runMain);
+}
+
+/** Only where there is no node_modules, because `npm ci` deletes whatever that folder holds. */
+function installPackages() {
+  console.error("Installing Zoowalk's packages with npm ci. This happens only once.");
+  const folder = join(project, 'node_modules');
+  // From now on, neither a second terminal nor the build that npm ci ends with starts another installation.
+  mkdirSync(folder);
+  // On Windows, npm is a batch file, which needs a shell. Standard input and output belong to the program.
+  const options = { cwd: project, shell: true, stdio: ['ignore', 2, 2] };
+  if (require('node:child_process').spawnSync('npm ci --include=dev --no-audit --no-fund', options).status === 0)
+    return;
+  rmSync(folder, { recursive: true, force: true });
+  fail('The packages could not be installed: fix the error above, and repeat your command.');
 }
 
 /** @returns {string | null} what is wrong with node_modules */

@@ -1,5 +1,5 @@
 /** Runs the launcher in a small project, with the version and platform of Node.js replaced. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { globSync } from 'tinyglobby';
 import ts from 'typescript';
@@ -38,9 +38,30 @@ const FILES = {
   'main.js': ECHO,
   'dist/zoowalk.js': ECHO,
 };
-const NO_PACKAGES = { 'node_modules/.package-lock.json': null, 'node_modules/tsx/index.js': null };
+const NO_FOLDER = { 'node_modules/.package-lock.json': null, 'node_modules/tsx/index.js': null };
+const NO_PACKAGES = { ...NO_FOLDER, 'node_modules/other/index.js': '' };
+/** Its only package is a local folder, so npm ci needs no network. Like the real one, it ends by launching a build. */
+const FRESH_CLONE = {
+  ...NO_FOLDER,
+  'dist/zoowalk.js': null,
+  'package.json': {
+    type: 'module',
+    scripts: { postprepare: 'node scripts/launch.cjs build.cjs' },
+    devDependencies: { tsx: 'file:tsx' },
+  },
+  'package-lock.json': {
+    lockfileVersion: 3,
+    packages: {
+      '': { devDependencies: { tsx: 'file:tsx' } },
+      'node_modules/tsx': { resolved: 'tsx', link: true },
+      tsx: { version: '1.0.0', dev: true },
+    },
+  },
+  'tsx/package.json': { name: 'tsx', version: '1.0.0' },
+  'build.cjs': "console.log('built'); require('node:fs').cpSync('main.js', 'dist/zoowalk.js');",
+};
 
-function launch(setup: Setup): Promise<RunResult> {
+async function launch(setup: Setup): Promise<RunResult & { cwd: string }> {
   const { program = 'main.js', args = [], version = '26.15.1', platform = 'linux', files } = setup;
   const { userAgent = 'npm/10.8.2' } = setup;
   const cwd = join(testDirectory(), 'José [a] & b (1)');
@@ -54,12 +75,14 @@ function launch(setup: Setup): Promise<RunResult> {
   copyTree(projectPath('scripts/launch.cjs'), join(cwd, 'scripts/launch.cjs'));
   // On Windows, the inherited variable is in upper case, and that spelling wins.
   const env = { npm_config_user_agent: userAgent, NPM_CONFIG_USER_AGENT: userAgent, ...setup.env };
-  return runProgram(process.execPath, ['-r', './pretend.cjs', 'scripts/launch.cjs', program, ...args], { cwd, env });
+  const argv = ['-r', './pretend.cjs', 'scripts/launch.cjs', program, ...args];
+  return { ...(await runProgram(process.execPath, argv, { cwd, env })), cwd };
 }
 
 test.each<[string, Setup]>([
   ['Node.js 18.20.5 is too old', { version: '18.20.5' }],
   ['Node.js 25.9.0 is too old', { version: '25.9.0' }],
+  ['Node.js 26.2.9 is too old', { version: '26.2.9' }],
   ['not installed: run npm ci.', { files: NO_PACKAGES }],
   ['not installed: run npm.cmd ci.', { files: NO_PACKAGES, platform: 'win32' }],
   ['not installed: run npm ci --include=dev.', { files: NO_PACKAGES, env: { NODE_ENV: 'production' } }],
@@ -82,10 +105,27 @@ test.each<[string, Setup]>([
   expect([exitCode, JSON.parse(stdout)]).toEqual([1, [{ what, state: 'bad', text: stderr.trim() }]]);
 });
 
+test.each<[string, Setup]>([
+  ['a program', {}],
+  ['the bundle, with NODE_ENV=production', { program: 'dist/zoowalk.js', env: { NODE_ENV: 'production' } }],
+])('in a fresh clone, it installs the packages and then starts %s', async (_, setup) => {
+  const result = await launch({ ...setup, args: ['15'], platform: process.platform, files: FRESH_CLONE });
+  expect(result).toMatchObject({ exitCode: 0, stdout: '15\n', stderr: expect.stringMatching(/^Installing.*built/s) });
+});
+
+test('after a failed installation, the next command can try again', async () => {
+  const files = { ...FRESH_CLONE, 'build.cjs': 'process.exit(1);' };
+  const { exitCode, stdout, stderr, cwd } = await launch({ platform: process.platform, files });
+  expect([exitCode, stdout, existsSync(join(cwd, 'node_modules'))]).toEqual([1, '', false]);
+  expect(stderr).toContain('could not be installed');
+});
+
 const PNPM = 'pnpm/10.33.0 npm/?';
 
 test.each<[string, string, Setup]>([
-  ['on Node.js 26.0', '', { version: '26.0.0' }],
+  ['on Node.js 26.3', '', { version: '26.3.0' }],
+  ['on Node.js 27.0', '', { version: '27.0.0' }],
+  ['in the packed package', '', { program: 'dist/zoowalk.js', files: NO_FOLDER }],
   ['in a pruned checkout', '', { program: 'dist/zoowalk.js', files: NO_PACKAGES }],
   ['with the packages of pnpm', '', { files: { 'node_modules/.package-lock.json': null } }],
   ["without pnpm's --", '11 --check -- x', { args: ['11', '--', '--check', '--', 'x'], userAgent: PNPM }],

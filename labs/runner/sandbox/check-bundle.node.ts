@@ -9,7 +9,7 @@ import { build } from 'rolldown';
 import { importableModules } from '../grading/import-rule.js';
 import { compileWithSourceMap } from '../grading/types-layer.node.js';
 import { sourcePathOf } from '../modules.js';
-import { ensureDir, type Lab, LabError, readText, type Workspace } from '../project.node.js';
+import { ensureDir, type Lab, readText, type Workspace } from '../project.node.js';
 import { type CheckProgram, programFromSources } from './check-program.node.js';
 
 /** @param workspace a copy of the project; the bundle is written into it */
@@ -58,10 +58,7 @@ export async function bundleChecks(workspace: Workspace, lab: Lab): Promise<Chec
   };
 }
 
-/** @throws {LabError} if Node.js is too old to confine the process */
 function confinementFlags(workspace: Workspace, { manifest }: Lab, bundleDir: string): string[] {
-  if (/^26\.[012]\./.test(process.versions.node))
-    throw new LabError('Grading submissions needs Node.js 26.3 or later.');
   const packages = workspace.path('node_modules');
   const data = (manifest.dataDirectories ?? []).map((name) => workspace.path('chapters', name));
   return [
