@@ -1,6 +1,6 @@
 /**
- * What a learner's file may import. Every release must keep those modules working, so the list is short: what the starter
- * imports, and the lab library. importable-names.txt lists their names.
+ * What a learner's file may import: the modules that its starter imports, and the lab library. importable-names.txt lists
+ * the names in them that every release must keep.
  */
 import { importedModules, moduleOf } from '../modules.js';
 
