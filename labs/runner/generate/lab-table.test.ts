@@ -46,7 +46,10 @@ test('every wrong answer named in the course plan or its questions exists', asyn
   const labs = await loadLabs();
   const pages = ['for-teachers.md', 'for-teachers/questions.md'];
   const text = pages.map((page) => readText(projectWorkspace.path('site', page))).join('\n');
-  const named = [...text.matchAll(/npm run lab (\d\d) wrong (\w[\w-]*)/g)].map(([, number, name]) => ({ number, name }));
+  const named = [...text.matchAll(/npm run lab (\d\d) wrong (\w[\w-]*)/g)].map(([, number, name]) => ({
+    number,
+    name,
+  }));
   const missing = named.filter(({ number, name }) => {
     const folder = labs.find((lab) => lab.number === number)?.folder ?? '';
     const wrong = readdirSync(projectWorkspace.path('solutions', folder, 'wrong'));
