@@ -3,10 +3,11 @@ import { InvariantViolation, invariant } from '#00-introduction/invariant.js';
 import { DiskError, NetworkError } from '#00-introduction/world.js';
 import { NO_ZXID } from '#06-network-protocol/ids.js';
 import { type PeerStateDependencies, PeerStateMachine } from '#08-cluster-startup/peer-state-machine.js';
-import type { Election, Role } from '#08-cluster-startup/role.js';
+import type { Election } from '#08-cluster-startup/role.js';
 import type { PeerRole } from '#14-leader-election/servers/quorum-server.js';
 import { serverId } from '#14-leader-election/servers/server-id.js';
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
+import type { Role } from '#29-zab/member/ensemble-member.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { proves } from '#tests/harness/proves.js';
 

@@ -2,7 +2,8 @@
 import type { PeerState, Vote } from '#14-leader-election/vote.js';
 import type { Role } from '#29-zab/member/ensemble-member.js';
 
-export type { Role } from '#29-zab/member/ensemble-member.js';
+// Lab 8's starter imports it from here.
+export type { Role };
 
 /** A leader election algorithm. It keeps replying to other servers while this one is not looking. */
 export interface Election {

@@ -8,6 +8,7 @@ import type { MultiStep } from '#06-network-protocol/multi.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { Transaction, TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { type ChangeRecord, newRecord, nextRecord } from '#12-request-processors/change-record.js';
 import { create, create2, createContainer } from '#12-request-processors/operations/create.js';
 import { deleteNode } from '#12-request-processors/operations/delete.js';
 import { multi } from '#12-request-processors/operations/multi.js';
@@ -15,12 +16,7 @@ import type { Operation } from '#12-request-processors/operations/operation.js';
 import { closeSession } from '#12-request-processors/operations/session.js';
 import { setAcl } from '#12-request-processors/operations/set-acl.js';
 import { setData } from '#12-request-processors/operations/set-data.js';
-import {
-  type ChangeRecord,
-  newRecord,
-  nextRecord,
-  OutstandingChanges,
-} from '#12-request-processors/outstanding-changes.js';
+import { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
 import { PrepRequestProcessor } from '#12-request-processors/prep-request-processor.js';
 import type { Request } from '#12-request-processors/request.js';
 import { createRequest, deleteRequest, OPEN_ACL, setDataRequest } from '#tests/clients/requests.js';

@@ -20,8 +20,6 @@ import { OpCode } from '#06-network-protocol/opcodes.js';
 import type { TxnBody } from '#06-network-protocol/transactions/txn.js';
 import { type ChangeRecord, nextRecord, recordFromTree } from '#12-request-processors/change-record.js';
 
-export { type ChangeRecord, newRecord, nextRecord } from '#12-request-processors/change-record.js';
-
 export class OutstandingChanges {
   private readonly tree: DataTree;
   /** Oldest first. Records before `head` have already been applied. */

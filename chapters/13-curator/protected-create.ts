@@ -14,6 +14,7 @@ import type { Stat } from '#05-jute/records/data.js';
 import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { AbortError, OperationError } from '#10-client-cnxn/client-errors.js';
 import { withinLimits } from '#10-client-cnxn/requests/call-limits.js';
+import { ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import {
   CREATE_NODE_OPTIONS,
   type CreateNodeOptions,
@@ -23,7 +24,7 @@ import {
 } from '#10-client-cnxn/requests/request-arguments.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { trackCleanup } from '#13-curator/retries/cleanups.js';
-import { guaranteedDelete, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { guaranteedDelete, withRetry } from '#13-curator/retries/retry-loop.js';
 import { aString } from '#runtime/option-validation.js';
 
 /** Options for `protectedCreate`. */

@@ -9,6 +9,7 @@ import {
   type CancelableCall,
   withinLimits,
 } from '#10-client-cnxn/requests/call-limits.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import { checkedPath, checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import { runInSessions, type SessionProvider } from '#10-client-cnxn/session/session-renewal.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
@@ -21,7 +22,6 @@ import {
 import { type Subtree, TreeReader } from '#13-curator/cache/tree-reader.js';
 import { CachedTree, type TreeSource } from '#13-curator/cached-tree.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { sleep } from '#13-curator/retry.js';
 import { Emitter } from '#runtime/emitter.js';
 import { aBoolean, integerInRange, type OptionSchema } from '#runtime/option-validation.js';

@@ -17,11 +17,12 @@
 
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
-import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import { waitForDeletion } from '#21-distributed-lock/barrier.js';
 import { createContenderNode, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
 import { BarrierMember } from '#21-distributed-lock/support/barrier-member.js';

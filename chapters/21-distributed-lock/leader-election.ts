@@ -7,9 +7,9 @@
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CALL_OPTIONS, type CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import { checkOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { acquireHeldLock, type HeldLock } from '#21-distributed-lock/held-lock.js';
 import { sortBySequence } from '#21-distributed-lock/lock-internals.js';
 import {

@@ -16,9 +16,10 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { parentOf } from '#06-network-protocol/znode/paths.js';
 import { InvalidArgumentError } from '#10-client-cnxn/client-errors.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import { checkArgument } from '#10-client-cnxn/requests/request-arguments.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import { Grant, HeldLock } from '#21-distributed-lock/held-lock.js';
 import { type LockNode, makePath, sortBySequence } from '#21-distributed-lock/lock-internals.js';
 import {

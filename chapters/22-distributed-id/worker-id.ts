@@ -8,8 +8,9 @@
 import type { Random } from '#00-introduction/world.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
 import { deleteOwnNode } from '#21-distributed-lock/support/delete-own-node.js';
 

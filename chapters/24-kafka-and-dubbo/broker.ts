@@ -7,8 +7,9 @@
  * @apache kafka.server.KafkaServer, kafka.server.ReplicaManager
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import { RenewingSession } from '#23-load-balancing/registry/renewing-session.js';
 import { Controller, type LeaderAndIsrRequest, type RequestSender } from '#24-kafka-and-dubbo/controller.js';
 import { becomeController } from '#24-kafka-and-dubbo/controller-election.js';

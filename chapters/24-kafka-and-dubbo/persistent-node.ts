@@ -2,8 +2,8 @@
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 
 export interface PersistentNodeOptions {
   /** The parent must already exist. */

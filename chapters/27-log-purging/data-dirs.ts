@@ -8,7 +8,7 @@ import { type LogFileName, type SnapshotFileName, sortLogNames, sortSnapshotName
 import { PrefetchedFile } from '#20-data-files/io/prefetched-file.js';
 import { hasValidSnapshotChecksum } from '#20-data-files/io/snapshot-checksum.js';
 import type { PurgeableDirs } from '#27-log-purging/purge.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 import { ignoreMissingFile } from '#runtime/missing-file.js';
 
 /** More than one checksum slice needs, even for a compressed file. */

@@ -15,7 +15,7 @@ import {
   type SnapshotFileName,
   sortSnapshotNames,
 } from '#20-data-files/file-names.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 import { isSnapshotBehind, SnapshotThrottle } from '#32-storage/snapshot/snapshot-throttle.js';
 import { approximateSnapshotBytes, type SnapshotSettings, takeSnapshot } from '#32-storage/snapshot-task.js';
 import type { TreeAndSessions } from '#32-storage/tree-and-sessions.js';

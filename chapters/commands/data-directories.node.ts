@@ -5,7 +5,7 @@ import { type Disk, DiskError } from '#00-introduction/world.js';
 import { decodeConfigFile, parseConfigFile } from '#07-standalone-startup/config/config-entries.js';
 import { ConfigError } from '#07-standalone-startup/config/config-entry.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 import { absolutePath } from '#runtime/node/real-disk.node.js';
 
 /**

@@ -1,8 +1,6 @@
 /** Formats timestamps as Java does, for scripts that parse the output of Apache's tools. */
 import { isValidTime } from '#20-data-files/dump/format-record.js';
 
-export { formatJavaDate } from '#26-monitoring/four-letter-words/text-format.js';
-
 let shortDateFormat: Intl.DateTimeFormat | undefined;
 
 /** `11/23/26, 9:43:15 AM UTC`, like Java's short date with a long time. */

@@ -2,7 +2,7 @@
  * The checks for lab 0, in the order of the lab's text. Each unit check depends only on its own gap and earlier ones.
  */
 import { ErrorCode, errorCodeName } from '#06-network-protocol/error-codes.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import { simulated, unit } from '../runner/checks/checks.js';
 import { PayoutHarness } from './grade-harness.js';
 

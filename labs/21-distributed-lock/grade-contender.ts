@@ -2,7 +2,7 @@
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { AbortError } from '#10-client-cnxn/client-errors.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import { acquireLock, LockNode, type LockSpec, makePath } from '#21-distributed-lock/lock-internals.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import type { SafetyInvariant } from '../runner/grading/safety.js';

@@ -1,7 +1,7 @@
 /** The checks of lab 21, in the order of the lab text. Each unit check depends only on its own gap and earlier ones. */
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import * as submission from '#21-distributed-lock/lock-internals.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { budget, compared, explored, simulated, unit } from '../runner/checks/checks.js';

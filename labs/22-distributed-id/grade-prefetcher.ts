@@ -1,7 +1,7 @@
 /** A test harness for `Prefetcher`, with a source whose refills complete or fail only when the check says so. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { AbortError } from '#10-client-cnxn/client-errors.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { Prefetcher, PrefetchSource } from '#22-distributed-id/id-block-allocator.js';
 import type { Attempt } from '../runner/checks/attempt.js';
 import { reach } from '../runner/checks/situations.js';

@@ -4,8 +4,8 @@
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ConnectError } from '#10-client-cnxn/client-errors.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { Sequence } from '#22-distributed-id/sequence.js';
 import { MAX_WORKERS, parseSnowflake } from '#22-distributed-id/snowflake.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';

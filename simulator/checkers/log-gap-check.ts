@@ -3,7 +3,7 @@ import type { Disk } from '#00-introduction/world.js';
 import { logsFrom, type SnapshotFileName, sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 
 /**
  * Looks for a transaction that is in no log although the directory has a snapshot that precedes it.

@@ -1,8 +1,8 @@
 /** A workload in which clients contend for a mutex and write to a fenced resource. The caller injects the faults. */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { ConnectError } from '#10-client-cnxn/client-errors.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { Fence } from '#21-distributed-lock/fence.js';
 import type { HeldLock } from '#21-distributed-lock/held-lock.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';

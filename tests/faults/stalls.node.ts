@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import type { FaultContext } from '#tests/faults/fault-context.js';
 import { SERVER_IDS } from '#tests/faults/faulty-ensemble.node.js';
 import {

@@ -3,11 +3,11 @@
  * other `DiskError` in a role stops the server.
  */
 import { DiskError } from '#00-introduction/world.js';
-import type { Role, Roles } from '#08-cluster-startup/role.js';
+import type { Roles } from '#08-cluster-startup/role.js';
 import type { Vote } from '#14-leader-election/vote.js';
 import { leaderTimeouts } from '#17-leader/lifecycle/leader-timeouts.js';
 import { epochOf } from '#29-zab/epochs.js';
-import type { EnsembleMember } from '#29-zab/member/ensemble-member.js';
+import type { EnsembleMember, Role } from '#29-zab/member/ensemble-member.js';
 import { deferred } from '#runtime/deferred.js';
 
 const EPOCH_FILE = /\/(accepted|current)Epoch[^/]*$/;

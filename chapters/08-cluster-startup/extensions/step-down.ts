@@ -1,7 +1,8 @@
 /** Ends a peer's leadership on request, and remembers how it ended until the next election is over. */
 import type { World } from '#00-introduction/world.js';
-import type { Role, Roles } from '#08-cluster-startup/role.js';
+import type { Roles } from '#08-cluster-startup/role.js';
 import type { Vote } from '#14-leader-election/vote.js';
+import type { Role } from '#29-zab/member/ensemble-member.js';
 
 export class StepDown {
   /**

@@ -17,9 +17,9 @@ import {
   isTtl,
 } from '#06-network-protocol/znode/create-mode.js';
 import { readCreateRequest } from '#06-network-protocol/znode/create-request.js';
+import { newRecord } from '#12-request-processors/change-record.js';
 import type { TxnContext, WriteOperation } from '#12-request-processors/operations/operation.js';
 import { requirePath, requireValidPath } from '#12-request-processors/operations/request-path.js';
-import { newRecord } from '#12-request-processors/outstanding-changes.js';
 
 export const create: WriteOperation<CreateRequest> = {
   kind: 'write',

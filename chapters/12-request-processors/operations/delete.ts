@@ -5,11 +5,11 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import type { Zxid } from '#06-network-protocol/ids.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
+import { type ChangeRecord, nextRecord } from '#12-request-processors/change-record.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import { requirePath } from '#12-request-processors/operations/request-path.js';
 import { nextVersion } from '#12-request-processors/operations/versions.js';
 import type { OutstandingChanges } from '#12-request-processors/outstanding-changes.js';
-import { type ChangeRecord, nextRecord } from '#12-request-processors/outstanding-changes.js';
 
 export const deleteNode: WriteOperation<DeleteRequest> = {
   kind: 'write',

@@ -4,8 +4,8 @@ import { GetDataResponse, ReconfigRequest } from '#05-jute/records/proto.js';
 import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
+import { nextRecord } from '#12-request-processors/change-record.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
-import { nextRecord } from '#12-request-processors/outstanding-changes.js';
 
 /** The configuration node's version stays at -1 instead of counting writes. */
 const CONFIG_NODE_VERSION = -1;

@@ -1,10 +1,10 @@
 import { SetACLRequest, SetACLResponse } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
+import { nextRecord } from '#12-request-processors/change-record.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import { requireValidPath } from '#12-request-processors/operations/request-path.js';
 import { nextVersion } from '#12-request-processors/operations/versions.js';
-import { nextRecord } from '#12-request-processors/outstanding-changes.js';
 
 /** The expected version in the request is the ACL version, not the data version. */
 export const setAcl: WriteOperation<SetACLRequest> = {

@@ -6,10 +6,10 @@ import type { Buffer } from 'node:buffer';
 import { SetDataRequest, SetDataResponse } from '#05-jute/records/proto.js';
 import { OpCode } from '#06-network-protocol/opcodes.js';
 import { Perms } from '#06-network-protocol/znode/acls.js';
+import { nextRecord } from '#12-request-processors/change-record.js';
 import type { WriteOperation } from '#12-request-processors/operations/operation.js';
 import { requireValidPath } from '#12-request-processors/operations/request-path.js';
 import { nextVersion } from '#12-request-processors/operations/versions.js';
-import { nextRecord } from '#12-request-processors/outstanding-changes.js';
 
 export const setData: WriteOperation<SetDataRequest> = {
   kind: 'write',

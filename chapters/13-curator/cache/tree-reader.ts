@@ -10,11 +10,12 @@ import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { isTransientError, type OperationError } from '#10-client-cnxn/client-errors.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { CachedNode } from '#13-curator/cache/cache-changes.js';
 import type { TreeSource } from '#13-curator/cached-tree.js';
-import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import { Fifo } from '#runtime/fifo.js';
 
 /** Bounds the reads in flight, because the client is shared with the rest of the application. */

@@ -10,12 +10,13 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { NO_ZXID, type Zxid } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { parentOf } from '#06-network-protocol/znode/paths.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import type { NodeClaim } from '#13-curator/nodes/node-claim.js';
 import { replaceNode } from '#13-curator/nodes/replace-node.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
 import { readCurrentStat } from '#13-curator/retries/catch-up.js';
-import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 
 /** The data of one `setData` call. Each call has its own object, so that equal data is still written again. */
 export interface Revision {

@@ -13,6 +13,7 @@ import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
 import { CALL_OPTIONS, type CallOptions, pickLimits, withinLimits } from '#10-client-cnxn/requests/call-limits.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import {
   checkCreate,
   checkedAcl,
@@ -25,7 +26,7 @@ import { runInSessions, type SessionProvider } from '#10-client-cnxn/session/ses
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { NodeClaim } from '#13-curator/nodes/node-claim.js';
 import { type NodeLayout, NodeWriter, type Revision, type WriteResult } from '#13-curator/nodes/node-writer.js';
-import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import { Emitter } from '#runtime/emitter.js';
 import type { OptionSchema, OptionValidator } from '#runtime/option-validation.js';
 

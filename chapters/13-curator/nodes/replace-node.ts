@@ -6,9 +6,9 @@
  */
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 
 /** Each version costs one step. From here on, the new node starts at 0, which is this many writes from a collision. */
 const MAX_VERSION_STEPS = 16;

@@ -9,7 +9,8 @@ import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { trackCleanup } from '#13-curator/retries/cleanups.js';
 import { retryLoop } from '#13-curator/retry.js';
 
-export { hasErrorCode, ignoreNoNode };
+// The starters of labs 0, 21 and 22 import it from here.
+export { hasErrorCode };
 
 /** Short, because other clients may be waiting for a lock. Not 0, to avoid a thundering herd on the next server. */
 const MAX_BACKOFF_MS = 100;

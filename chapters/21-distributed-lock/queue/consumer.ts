@@ -7,11 +7,12 @@
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { WatchedEvent } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { type CreatedNode, randomUuid } from '#13-curator/protected-create.js';
 import { trackCleanup } from '#13-curator/retries/cleanups.js';
-import { guaranteedDelete, hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { guaranteedDelete, withRetry } from '#13-curator/retries/retry-loop.js';
 import { Grant } from '#21-distributed-lock/held-lock.js';
 import { LockNode, makePath } from '#21-distributed-lock/lock-internals.js';
 import {

@@ -8,10 +8,11 @@
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { Op } from '#10-client-cnxn/requests/multi-steps.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { catchUp } from '#13-curator/retries/catch-up.js';
-import { hasErrorCode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import { sleep } from '#13-curator/retry.js';
 import { claimsPath, entriesPath, type NewEntry } from '#21-distributed-lock/queue/layout.js';
 import { ReadAhead } from '#21-distributed-lock/support/read-ahead.js';

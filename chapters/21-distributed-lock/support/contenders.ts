@@ -1,10 +1,11 @@
 /** What the lock recipes add to the queue of contenders: giving up at a deadline, and listing the contenders. */
 
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { WatchOptions } from '#10-client-cnxn/requests/request-arguments.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, ignoreNoNode, withRetry } from '#13-curator/retries/retry-loop.js';
+import { withRetry } from '#13-curator/retries/retry-loop.js';
 import {
   acquireLock,
   findPredecessor,

@@ -4,9 +4,9 @@
  */
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { readCurrentStat } from '#13-curator/retries/catch-up.js';
-import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 
 /** Idempotent. Does nothing if the node is missing or `isOwn` rejects it. */
 export async function deleteOwnNode(session: ZooKeeper, path: string, isOwn: (stat: Stat) => boolean): Promise<void> {

@@ -8,8 +8,8 @@ import { NO_SESSION } from '#06-network-protocol/ids.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { childPath } from '#06-network-protocol/znode/paths.js';
 import { MultiException } from '#10-client-cnxn/client-errors.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 
 /** Sorts after every sequence number, so it does not block a Curator lock at the same path. */
 const PIN_NAME = 'keep-parent';

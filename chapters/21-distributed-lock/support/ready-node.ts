@@ -6,10 +6,10 @@
  */
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import { ANY_VERSION, type ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { replaceNode } from '#13-curator/nodes/replace-node.js';
-import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 import { makePath } from '#21-distributed-lock/lock-internals.js';
 import { removeWatch } from '#21-distributed-lock/support/contenders.js';
 

@@ -31,8 +31,6 @@ import type { HistoryRelation } from '#32-storage/discarded/history-relation.js'
 import { saveTail } from '#32-storage/discarded/save-tail.js';
 import { bestEffort, tryRemove } from '#runtime/disk-errors.js';
 
-export type { DataDirectories };
-
 const RECOVERY_ADVICE =
   'copy these files into an empty version-2 directory, without the prefix, and start a standalone server on it ' +
   '(see "Recover discarded history" in site/operations/backups.md)';

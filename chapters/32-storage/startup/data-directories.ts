@@ -7,7 +7,8 @@
 import { type Disk, DiskError, type Log } from '#00-introduction/world.js';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import type { ResolvedSettings } from '#32-storage/database/database-settings.js';
-import { type DataDirectories, finishReplacement } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
+import { finishReplacement } from '#32-storage/history/truncate-log.js';
 import { noLogDirectoryError, RecoveryError } from '#32-storage/startup/recovery-error.js';
 import { parentDirectory } from '#runtime/disk-path.js';
 

@@ -5,7 +5,7 @@
 import { Buffer } from 'node:buffer';
 import type { Disk } from '#00-introduction/world.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 import { ignoreUnsupported } from '#runtime/disk-errors.js';
 
 const CHUNK_BYTES = 0x2_0000;

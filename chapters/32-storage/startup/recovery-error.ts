@@ -1,6 +1,6 @@
 /** The errors that stop recovery, each with advice for the operator. */
 import { REPAIR_ADVICE } from '#20-data-files/io/repair-advice.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 
 /** The data on disk cannot be used as it is. The message explains what to do. */
 export class RecoveryError extends Error {

@@ -17,7 +17,7 @@ import { readMemberId } from '#08-cluster-startup/config/configuration.js';
 import { formatHex } from '#20-data-files/dump/format-record.js';
 import { loadEpochs } from '#29-zab/member/load-epochs.js';
 import type { Database } from '#32-storage/database.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 import { rejectIncompleteData } from '#32-storage/startup/data-missing.js';
 import { disabledTtlError } from '#32-storage/startup/disabled-ttl.js';
 import { openDatabase } from '#32-storage/startup/open-database.js';

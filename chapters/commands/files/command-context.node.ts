@@ -3,7 +3,7 @@ import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import type { Disk } from '#00-introduction/world.js';
 import { sortLogNames } from '#20-data-files/file-names.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 
 export interface Terminal {
   out(line: string): void;

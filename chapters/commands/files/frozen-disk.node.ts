@@ -6,7 +6,7 @@ import { DiskError, type DiskFile } from '#00-introduction/world.js';
 import { sortLogNames, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { DEFAULT_WINDOW_BYTES } from '#20-data-files/io/byte-source.js';
 import { isZero } from '#20-data-files/torn-tail.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 import { readRawEntries } from '#commands/files/repair/raw-log-entries.js';
 import { DryRunFile } from '#runtime/dry-run-disk.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';

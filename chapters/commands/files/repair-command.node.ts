@@ -8,7 +8,7 @@ import { type Disk, OWNER_ONLY } from '#00-introduction/world.js';
 import { SESSION_SECRET_FILE } from '#07-standalone-startup/connection/session-secret.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { MEMBERSHIP_FILE } from '#25-production-ensemble/reconfig/membership-file.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 import { rejectMisplacedFiles } from '#32-storage/startup/data-directories.js';
 import { type CommandContext, FilesError, type Terminal, warnIfNoLog } from '#commands/files/command-context.node.js';
 import { FrozenDisk } from '#commands/files/frozen-disk.node.js';

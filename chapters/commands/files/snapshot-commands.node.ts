@@ -5,6 +5,7 @@
  */
 import { Command } from 'commander';
 import { dumpSnapshot } from '#20-data-files/dump/dump-snapshot.js';
+import { formatJavaDate } from '#26-monitoring/four-letter-words/text-format.js';
 import { type CommandContext, FilesError, type Terminal } from '#commands/files/command-context.node.js';
 import { withSource } from '#commands/files/file-source.node.js';
 import { printApacheSnapshot } from '#commands/files/format/apache-snapshot-format.js';
@@ -14,7 +15,6 @@ import { compareSnapshots, type Difference } from '#commands/files/snapshot/comp
 import { readBranchSizes } from '#commands/files/snapshot/snapshot-sizes.js';
 import { ncduLines, summarize, summaryLines } from '#commands/files/snapshot/snapshot-summary.js';
 import { readBreadthFirst, readDepthFirst } from '#commands/files/snapshot/sorted-nodes.node.js';
-import { formatJavaDate } from '#commands/java-date.js';
 import { parseCount } from '#runtime/node/option-parsers.node.js';
 
 // ------------------------------------------------------------------------------------------------ one snapshot

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { formatPerms } from '#06-network-protocol/znode/acls.js';
-import { formatJavaDate } from '#commands/java-date.js';
+import { formatJavaDate } from '#26-monitoring/four-letter-words/text-format.js';
 import { parseAcl } from '#commands/shell/acl-parser.js';
 import { parseArgs, tokenize } from '#commands/shell/command-line.js';
 import { escapeControlCharacters } from '#runtime/printable.js';

@@ -8,8 +8,8 @@
 import type { ACL } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { childPath } from '#06-network-protocol/znode/paths.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import { listSubtree } from '#10-client-cnxn/requests/recursive-operations.js';
-import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 import { CommandLineError } from '#commands/shell/command-line.js';
 import type { CommandContext } from '#commands/shell/shell-command.js';
 import { walkSubtree } from '#commands/shell/subtree-walk.js';

@@ -1,7 +1,7 @@
 /** Formats a node's `Stat` as Apache's shell prints it, or as JSON. */
 import type { Stat } from '#05-jute/records/data.js';
 import { hex } from '#06-network-protocol/ids.js';
-import { formatJavaDate } from '#commands/java-date.js';
+import { formatJavaDate } from '#26-monitoring/four-letter-words/text-format.js';
 
 export function formatStat(stat: Stat): string {
   return [

@@ -4,9 +4,9 @@ import type { Buffer } from 'node:buffer';
 import type { Stat } from '#05-jute/records/data.js';
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { childPath } from '#06-network-protocol/znode/paths.js';
+import { hasErrorCode, ignoreNoNode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { Watcher } from '#10-client-cnxn/watches/watched-event.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { hasErrorCode, ignoreNoNode } from '#13-curator/retries/retry-loop.js';
 
 export interface WalkedNode {
   readonly path: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Role } from '#08-cluster-startup/role.js';
+import type { Role } from '#29-zab/member/ensemble-member.js';
 import { SimulatedEnsemble } from '#simulator/cluster/ensemble/simulated-ensemble.js';
 
 test('when the leader crashes, the other servers end their roles and start an election', async () => {

@@ -4,7 +4,8 @@
  */
 import { createFastLeaderElection } from '#08-cluster-startup/peer-election.js';
 import type { QuorumPeer, QuorumPeerOptions } from '#08-cluster-startup/quorum-peer.js';
-import type { Election, Role, Roles } from '#08-cluster-startup/role.js';
+import type { Election, Roles } from '#08-cluster-startup/role.js';
+import type { Role } from '#29-zab/member/ensemble-member.js';
 
 export type PeerEvent =
   | { readonly kind: 'election-start' }

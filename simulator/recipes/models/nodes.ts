@@ -8,10 +8,10 @@
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import type { CallOptions } from '#10-client-cnxn/requests/call-limits.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { joinGroup } from '#13-curator/nodes/group-member.js';
 import { openPersistentNode } from '#13-curator/nodes/persistent-node.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { openCache } from '#13-curator/tree-cache.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
 import {

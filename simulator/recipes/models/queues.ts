@@ -9,8 +9,8 @@
  */
 import { ErrorCode } from '#06-network-protocol/error-codes.js';
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
+import { hasErrorCode } from '#10-client-cnxn/requests/expected-errors.js';
 import { protectedCreate } from '#13-curator/protected-create.js';
-import { hasErrorCode } from '#13-curator/retries/retry-loop.js';
 import { Queue, type QueueItem } from '#21-distributed-lock/queue.js';
 import {
   type Call,

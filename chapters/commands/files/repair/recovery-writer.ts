@@ -12,7 +12,7 @@ import { decompress } from '#20-data-files/io/snapshot-compression.js';
 import { detectCompression } from '#20-data-files/snapshot-format.js';
 import { MAX_STORED_BYTES, txnLogHeader } from '#20-data-files/txn-log-format.js';
 import { DataFiles } from '#32-storage/database/data-files.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 import { takeSnapshot } from '#32-storage/snapshot-task.js';
 import { ensureDirectory } from '#32-storage/startup/data-directories.js';
 import { markDataMissing } from '#32-storage/startup/data-missing.js';

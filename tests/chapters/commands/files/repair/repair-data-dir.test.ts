@@ -11,7 +11,7 @@ import { readEpochFile, writeEpochFile } from '#20-data-files/epoch-file.js';
 import { parseSnapshotName, sortSnapshotNames } from '#20-data-files/file-names.js';
 import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
-import type { DataDirectories } from '#32-storage/history/truncate-log.js';
+import type { DataDirectories } from '#32-storage/discarded/discarded-history.js';
 import { RecoverableLog } from '#commands/files/repair/recoverable-log.js';
 import { planRecovery } from '#commands/files/repair/recovery-plan.js';
 import { reportLines } from '#commands/files/repair/recovery-report.js';
