@@ -163,9 +163,9 @@ export interface Disk {
   makeDirectories(directory: string): void;
   /**
    * Opens a file. The mode `create` creates the file, or truncates it if it exists.
-   * @param permissionsFrom only with `create`: `OWNER_ONLY`, or another file whose permissions the new one must not exceed
+   * @param permissions only with `create`. Default: those of any new file in that directory
    */
-  open(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): DiskFile;
+  open(path: string, mode: 'read' | 'write' | 'create', permissions?: Permissions): DiskFile;
   readFile(path: string): Buffer;
   /** Renames a file, atomically replacing any existing file at `to`. */
   rename(from: string, to: string): void;
@@ -180,7 +180,7 @@ export interface Disk {
   sizeAsync(path: string): Promise<number>;
   /** @param range the bytes to read; the result is shorter if the file ends first. Default: the whole file */
   readFileAsync(path: string, range?: ByteRange): Promise<Buffer>;
-  openAsync(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): Promise<DiskFile>;
+  openAsync(path: string, mode: 'read' | 'write' | 'create', permissions?: Permissions): Promise<DiskFile>;
   renameAsync(from: string, to: string): Promise<void>;
   removeAsync(path: string): Promise<void>;
   syncDirectoryAsync(directory: string): Promise<void>;
@@ -197,8 +197,8 @@ export interface Disk {
   gzip(bytes: Uint8Array): Promise<Uint8Array>;
 }
 
-/** Closes a new file to other users, whatever the permissions of its directory. */
-export const OWNER_ONLY = 'owner only';
+/** A new file is closed to other users, or is at most as open as the file at the path `like`. */
+export type Permissions = 'owner-only' | { readonly like: string };
 
 export interface ByteRange {
   readonly startBytes: number;

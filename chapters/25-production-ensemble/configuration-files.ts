@@ -281,7 +281,7 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
     const bytes = await this.disk.readFileAsync(zooCfg);
     const editor = new PropertiesEditor(decodeConfigFile(bytes));
     const keys = new Set(editor.getProperties().map(({ key }) => key));
-    if (!keys.has('dynamicConfigFile')) await replaceFileAsync(this.disk, `${zooCfg}.bak`, bytes, zooCfg);
+    if (!keys.has('dynamicConfigFile')) await replaceFileAsync(this.disk, `${zooCfg}.bak`, bytes, { like: zooCfg });
     const isInServerLine = configuration.allMembers.get(id)?.clientAddress != null;
     for (const key of keys) {
       const isMembershipKey = isQuorumKey(key) || key === 'peerType' || key === 'dynamicConfigFile';
@@ -295,7 +295,9 @@ export class ConfigurationFiles implements QueuedConfigurationStore {
       if (!isWildcard(clientAddress.host)) lines.unshift(`clientPortAddress=${clientAddress.host}`);
       lines.unshift(`clientPort=${clientAddress.port}`);
     }
-    await replaceFileAsync(this.disk, zooCfg, encodeLatin1([editor.format().trimEnd(), ...lines].join('\n')), zooCfg);
+    await replaceFileAsync(this.disk, zooCfg, encodeLatin1([editor.format().trimEnd(), ...lines].join('\n')), {
+      like: zooCfg,
+    });
   }
 
   private removeNextConfig(): Promise<void> {

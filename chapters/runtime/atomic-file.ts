@@ -1,6 +1,6 @@
 /** Atomic replacement of small files. After a power loss, the file has either its old or its new contents. */
 
-import type { Disk } from '#00-introduction/world.js';
+import type { Disk, Permissions } from '#00-introduction/world.js';
 import { parentDirectory } from '#runtime/disk-path.js';
 
 /** The suffix of the temporary file that is written first and then renamed. */
@@ -8,12 +8,17 @@ const TEMP_SUFFIX = '.unfinished';
 
 /**
  * Replaces a file, and returns once the new contents are durable.
- * @param permissionsFrom see `Disk.open`
+ * @param tempPath on the same file system. A file at that path is lost.
  * @throws {DiskError} on an I/O error; the file then has either its old or its new contents
  */
-export function replaceFile(disk: Disk, path: string, bytes: Uint8Array, permissionsFrom?: string): void {
-  const tempPath = `${path}${TEMP_SUFFIX}`;
-  const file = disk.open(tempPath, 'create', permissionsFrom);
+export function replaceFile(
+  disk: Disk,
+  path: string,
+  bytes: Uint8Array,
+  permissions?: Permissions,
+  tempPath: string = `${path}${TEMP_SUFFIX}`,
+): void {
+  const file = disk.open(tempPath, 'create', permissions);
   try {
     file.writeNow(bytes, 0);
     file.syncNow();
@@ -29,9 +34,9 @@ export async function replaceFileAsync(
   disk: Disk,
   path: string,
   bytes: Uint8Array,
-  permissionsFrom?: string,
+  permissions?: Permissions,
 ): Promise<void> {
-  await disk.renameAsync(await writeTempFile(disk, path, bytes, permissionsFrom), path);
+  await disk.renameAsync(await writeTempFile(disk, path, bytes, permissions), path);
   await disk.syncDirectoryAsync(parentDirectory(path));
 }
 
@@ -44,8 +49,8 @@ export async function probeReplacement(disk: Disk, path: string, bytes: Uint8Arr
 }
 
 /** @returns the path of the temporary file */
-async function writeTempFile(disk: Disk, path: string, bytes: Uint8Array, permissionsFrom?: string): Promise<string> {
-  const file = await disk.openAsync(`${path}${TEMP_SUFFIX}`, 'create', permissionsFrom);
+async function writeTempFile(disk: Disk, path: string, bytes: Uint8Array, permissions?: Permissions): Promise<string> {
+  const file = await disk.openAsync(`${path}${TEMP_SUFFIX}`, 'create', permissions);
   try {
     await file.write(bytes, 0);
     await file.sync();

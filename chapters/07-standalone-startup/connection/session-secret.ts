@@ -7,7 +7,7 @@
 import { Buffer } from 'node:buffer';
 import { hmac } from '@noble/hashes/hmac.js';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { type Disk, OWNER_ONLY, type World } from '#00-introduction/world.js';
+import type { Disk, World } from '#00-introduction/world.js';
 import type { ConnectRequest, ConnectResponse } from '#05-jute/records/proto.js';
 import { SESSION_PASSWORD_BYTES } from '#06-network-protocol/handshake.js';
 import { NO_SESSION, type SessionId } from '#06-network-protocol/ids.js';
@@ -50,7 +50,7 @@ export class SessionSecret {
   persist(openIds: Iterable<SessionId>): void {
     this.olderIds = new Set([...openIds].filter((id) => this.olderIds?.has(id) ?? true));
     const text = withChecksum([this.key.toString('hex'), ...this.olderIds]);
-    replaceFile(this.disk, this.path, Buffer.from(text), OWNER_ONLY);
+    replaceFile(this.disk, this.path, Buffer.from(text), 'owner-only');
   }
 
   /** Replaces Apache's password with the one that the client gets. */

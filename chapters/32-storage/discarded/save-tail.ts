@@ -19,7 +19,7 @@ export function saveTail(disk: Disk, log: Log, path: string, tail: Tail): boolea
 }
 
 function writeCopy(disk: Disk, path: string, { source, startBytes, endBytes, header, trailer }: Tail): void {
-  const copy = disk.open(path, 'create', source.path);
+  const copy = disk.open(path, 'create', { like: source.path });
   try {
     let written = 0;
     const append = (bytes: Uint8Array): void => {

@@ -4,7 +4,6 @@
  * @apache zkTxnLogToolkit.sh
  */
 import { Command, InvalidArgumentError } from 'commander';
-import { OWNER_ONLY } from '#00-introduction/world.js';
 import { type Zxid, zxid } from '#06-network-protocol/ids.js';
 import { dumpLog } from '#20-data-files/dump/dump-log.js';
 import { formatHex, formatIsoTime } from '#20-data-files/dump/format-record.js';
@@ -145,7 +144,7 @@ function writeRepairedLog(
   withLog(file, (source) => {
     // Validates the header first, so that a failure leaves no empty copy that could replace the original.
     readTxnLog(source);
-    const copy = disk.open(path, 'create', OWNER_ONLY);
+    const copy = disk.open(path, 'create', 'owner-only');
     try {
       let at = 0;
       for (const chunk of rewriteLog(source, actionFor)) {

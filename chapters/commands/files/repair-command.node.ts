@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { Command } from 'commander';
-import { type Disk, OWNER_ONLY } from '#00-introduction/world.js';
+import type { Disk } from '#00-introduction/world.js';
 import { SESSION_SECRET_FILE } from '#07-standalone-startup/connection/session-secret.js';
 import { VERSION_DIR } from '#20-data-files/file-names.js';
 import { MEMBERSHIP_FILE } from '#25-production-ensemble/reconfig/membership-file.js';
@@ -88,7 +88,7 @@ function resolveTargetDirectories(disk: Disk, into: string | undefined, intoLogs
 function copyServerFile(disk: Disk, name: string, ...directories: readonly [from: string, to: string]): void {
   const [from, to] = directories.map((directory) => absolutePath(join(directory, '..', name))) as [string, string];
   if (!disk.exists(from) || disk.exists(to)) return;
-  const file = disk.open(to, 'create', name === SESSION_SECRET_FILE ? OWNER_ONLY : from);
+  const file = disk.open(to, 'create', name === SESSION_SECRET_FILE ? 'owner-only' : { like: from });
   try {
     file.writeNow(disk.readFile(from), 0);
     file.syncNow();

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
 import { promisify, types } from 'node:util';
 import { gzip } from 'node:zlib';
-import { type ByteRange, type Disk, DiskError, type DiskFile, OWNER_ONLY } from '#00-introduction/world.js';
+import { type ByteRange, type Disk, DiskError, type DiskFile, type Permissions } from '#00-introduction/world.js';
 import { ignoreUnsupported } from '#runtime/disk-errors.js';
 import { ignoreMissingFile } from '#runtime/missing-file.js';
 import { isExternallyManaged } from '#runtime/node/externally-managed.node.js';
@@ -40,10 +40,10 @@ export class RealDisk implements Disk {
     withDiskError('make directory', directory, () => makeDirectoryTree(directory));
   }
 
-  open(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): DiskFile {
+  open(path: string, mode: 'read' | 'write' | 'create', permissions?: Permissions): DiskFile {
     const fd = withDiskError('open', path, () => {
-      if (permissionsFrom === undefined) return fs.openSync(path, OPEN_FLAGS[mode]);
-      const template = permissionsFrom === OWNER_ONLY ? null : fs.statSync(permissionsFrom);
+      if (permissions === undefined) return fs.openSync(path, OPEN_FLAGS[mode]);
+      const template = permissions === 'owner-only' ? null : fs.statSync(permissions.like);
       // An existing file would keep its permissions.
       if (this.exists(path)) this.remove(path);
       return fs.openSync(path, 'wx+', permissionsLike(template));
@@ -94,10 +94,10 @@ export class RealDisk implements Disk {
     return withDiskErrorAsync('read', path, () => (range ? readRange(path, range) : fs.promises.readFile(path)));
   }
 
-  async openAsync(path: string, mode: 'read' | 'write' | 'create', permissionsFrom?: string): Promise<DiskFile> {
+  async openAsync(path: string, mode: 'read' | 'write' | 'create', permissions?: Permissions): Promise<DiskFile> {
     const fd = await withDiskErrorAsync('open', path, async () => {
-      if (permissionsFrom === undefined) return promisify(fs.open)(path, OPEN_FLAGS[mode]);
-      const template = permissionsFrom === OWNER_ONLY ? null : await promisify(fs.stat)(permissionsFrom);
+      if (permissions === undefined) return promisify(fs.open)(path, OPEN_FLAGS[mode]);
+      const template = permissions === 'owner-only' ? null : await promisify(fs.stat)(permissions.like);
       await this.removeAsync(path).catch(ignoreMissingFile);
       return promisify(fs.open)(path, 'wx+', permissionsLike(template));
     });

@@ -3,7 +3,6 @@ import { Buffer } from 'node:buffer';
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { OWNER_ONLY } from '#00-introduction/world.js';
 import { withDefaults } from '#07-standalone-startup/config/server-settings.js';
 import { SESSION_SECRET_FILE } from '#07-standalone-startup/connection/session-secret.js';
 import { StandaloneServer } from '#07-standalone-startup/standalone-server.js';
@@ -76,8 +75,8 @@ describe.skipIf(isWindows)('file modes', () => {
       const dir = openDirectory();
       for (const name of ['zoo.cfg', 'zoo.cfg.unfinished', 'key.unfinished']) writeFileIn(dir, name, 'old');
       chmodSync(`${dir}/zoo.cfg`, 0o640);
-      await replace(new RealDisk(), `${dir}/zoo.cfg`, Buffer.from('new'), `${dir}/zoo.cfg`);
-      await replace(new RealDisk(), `${dir}/key`, Buffer.from('new'), OWNER_ONLY);
+      await replace(new RealDisk(), `${dir}/zoo.cfg`, Buffer.from('new'), { like: `${dir}/zoo.cfg` });
+      await replace(new RealDisk(), `${dir}/key`, Buffer.from('new'), 'owner-only');
       expect(modesOf(dir, 'zoo.cfg', 'key')).toEqual(['640', '600']);
     },
   );
