@@ -84,6 +84,11 @@ test.skipIf(isWindows).each([
   expect([exitCode, readFileSync(`${directory}/old`, 'utf8')]).toEqual([0, `old\n${EXPORT}`]);
 });
 
+test.skipIf(isWindows)('an export to a directory that does not exist is refused', async () => {
+  const { directory, exitCode } = await exportInBash('"$@" export /exported new/');
+  expect([exitCode, readdirSync(directory)]).toEqual([1, ['old']]);
+});
+
 test.skipIf(isWindows)('an export that cannot be written whole leaves only the old file', async () => {
   await client.create('/large', 'x'.repeat(20_000));
   const { directory, exitCode } = await exportInBash('ulimit -f 4; "$@" export /large old');
