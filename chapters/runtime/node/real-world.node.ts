@@ -1,7 +1,6 @@
 /** The real `World`: Node's clock, sockets, file system and random numbers. */
 
 import type { Log, World } from '#00-introduction/world.js';
-import { setNativeCrc32 } from '#runtime/native-crc32.js';
 import { heapLimitBytes } from '#runtime/node/heap-limit.node.js';
 import { RealClock } from '#runtime/node/real-clock.node.js';
 import { RealDisk } from '#runtime/node/real-disk.node.js';
@@ -19,8 +18,6 @@ export interface RealWorldOptions {
 
 export function realWorld(options: RealWorldOptions = {}): World {
   const log = options.log ?? new RealLog();
-  // Loaded on first use, which most programs never get to.
-  setNativeCrc32((bytes, value) => process.getBuiltinModule('node:zlib').crc32(bytes, value));
   const limitBytes = heapLimitBytes();
   return {
     clock: new RealClock(),
