@@ -5,8 +5,8 @@
 import { Buffer } from 'node:buffer';
 import { connect } from '#10-client-cnxn/api/connect.js';
 import { OperationError } from '#10-client-cnxn/client-errors.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import type { PacketEntry } from '#simulator/cluster/server/transcript.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
@@ -18,7 +18,7 @@ const isApache = peers.apacheServer.isInstalled();
 const YOURS = 'your client';
 const SERVER = isApache ? 'Apache server' : 'Zoowalk server';
 /** The connection losses are deliberate, so their warnings are suppressed. */
-const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
+const QUIET_WORLD = realWorld({ log: SILENT_LOG });
 
 console.log(`\nRunning a client with your code against the ${SERVER} …`);
 const diagram = new LiveDiagram();

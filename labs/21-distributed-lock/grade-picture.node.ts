@@ -5,8 +5,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { connect } from '#10-client-cnxn/api/connect.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { abbreviateProtectedNames } from '#simulator/player/short-names.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { spawnKazoo } from '#tests/peers/kazoo.node.js';
@@ -21,7 +21,7 @@ const SERVER = usesApacheServer ? "Apache's server" : 'our server';
 const YOURS = 'your client';
 const OTHER = peers.kazoo.isInstalled() ? 'kazoo' : 'another client';
 /** The demo breaks a connection on purpose, so suppress the warnings. */
-const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
+const QUIET_WORLD = realWorld({ log: SILENT_LOG });
 
 /** Acquires the lock, reports it, and releases it on command. */
 const KAZOO_PROGRAM = `

@@ -8,15 +8,15 @@ import { Buffer } from 'node:buffer';
 import type { Address, Connection, ConnectionHandler, Network } from '#00-introduction/world.js';
 import { type ConnectOptions, connect } from '#10-client-cnxn/api/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { withOverrides } from '#simulator/cluster/ensemble/with-overrides.js';
 import { Transcript } from '#simulator/cluster/server/transcript.js';
 import type { SimulationEvent, SimulationEventDetails } from '#simulator/world/simulation-event.js';
 import type { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 
 /** Lost connections are expected here, so clients log nothing and reconnect quickly. */
-export const CLIENT_OPTIONS: ConnectOptions = { log: new RealLog({ write: () => {} }), retryDelayMs: 100 };
+export const CLIENT_OPTIONS: ConnectOptions = { log: SILENT_LOG, retryDelayMs: 100 };
 
 /** A transcript decodes the connections to one port, so every server is recorded under this one. */
 const RECORDED_PORT = 2181;

@@ -7,10 +7,9 @@ import { ErrorCode, KeeperException } from '#06-network-protocol/error-codes.js'
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 
 /** Connection loss is expected here, so warnings are suppressed. */
-const SILENT_LOG = new RealLog({ write: () => {} });
 /** The default number of concurrent writes. */
 const WRITERS = 8;
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { connect } from '#10-client-cnxn/api/connect.node.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
 import { freePort } from '#runtime/node/free-port.node.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { sendFourLetterWord } from '#tests/clients/four-letter-word.node.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
@@ -46,7 +46,6 @@ export interface ServerFiles {
 
 const HOST = '127.0.0.1';
 /** Scripts break connections on purpose. */
-const SILENT_LOG = new RealLog({ write: () => {} });
 const TICK_TIME_MS = 2000;
 /** A day, so that neither a slow machine nor a reader at a breakpoint ends a session or dissolves a quorum. */
 export const PATIENCE_MS = 86_400_000;

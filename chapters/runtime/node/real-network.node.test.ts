@@ -6,6 +6,7 @@ import { type Connection, type ConnectionHandler, type Listener, NetworkError } 
 import { REAL_CLOCK } from '#runtime/node/real-clock.node.js';
 import { RealLog } from '#runtime/node/real-log.node.js';
 import { RealNetwork } from '#runtime/node/real-network.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { hasIpv6, isLinux } from '#tests/harness/platform.node.js';
 
 type LookupCallback = (error: Error | null, addresses: readonly { address: string; family: number }[]) => void;
@@ -175,7 +176,7 @@ test('aborts an attempt on a last known address when a slow lookup shows that th
     }
   }
   const recorder = new Recorder();
-  new SlowNetwork(new RealLog({ write: () => {} })).connect({ host: 'moved.test', port: address.port }, recorder);
+  new SlowNetwork(SILENT_LOG).connect({ host: 'moved.test', port: address.port }, recorder);
   await recorder.waitFor('closed');
   expect(recorder.error).toMatchObject({ code: 'EHOSTMOVED' });
 });

@@ -8,8 +8,8 @@ import { CREATOR_ALL_ACL, OPEN_ACL_UNSAFE } from '#06-network-protocol/znode/acl
 import { CreateMode } from '#06-network-protocol/znode/create-mode.js';
 import { connect } from '#10-client-cnxn/api/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { openSession } from '#tests/clients/raw-session.node.js';
 import { readTree, type TreeImage } from '#tests/clients/tree-image.js';
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
@@ -27,7 +27,7 @@ const WRITES_PER_PHASE = 10;
 /** The minimum session timeout that these servers grant. */
 const SHORT_SESSION_MS = 1000;
 /** Discards the clients' warnings, since connection loss is expected here. */
-const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
+const QUIET_WORLD = realWorld({ log: SILENT_LOG });
 
 export interface FailoverOptions {
   /** The Node.js arguments that run the `zoowalk` command. */

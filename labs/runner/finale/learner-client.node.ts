@@ -10,12 +10,12 @@ import { openCache } from '#13-curator/tree-cache.js';
 import { Mutex } from '#21-distributed-lock/mutex.js';
 import { SnowflakeIds } from '#22-distributed-id/snowflake-ids.js';
 import { openDiscovery } from '#23-load-balancing/service-discovery.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 
 const [servers = ''] = process.argv.slice(2);
 /** Discards the clients' warnings, since connection loss is expected here. */
-const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
+const QUIET_WORLD = realWorld({ log: SILENT_LOG });
 const openClient = (): Promise<ZooKeeper> => connect(QUIET_WORLD, servers, { retryDelayMs: 100 });
 
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();

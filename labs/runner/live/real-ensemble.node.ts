@@ -11,8 +11,8 @@
 
 import { connect } from '#10-client-cnxn/api/connect.js';
 import type { ZooKeeper } from '#10-client-cnxn/zookeeper.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { EnsembleUnderTest } from '#tests/processes/ensemble-under-test.node.js';
 import type { TcpProxy } from '#tests/processes/tcp-proxy.node.js';
@@ -22,7 +22,7 @@ import { recordQuorumPackets } from './recording-proxy.node.js';
 
 const SERVER_IDS = [1, 2, 3];
 /** Discards the clients' warnings, since connection loss is expected here. */
-const QUIET_WORLD = realWorld({ log: new RealLog({ write: () => {} }) });
+const QUIET_WORLD = realWorld({ log: SILENT_LOG });
 /** This process's lab conditions, passed on so that the server also uses the learner's files. */
 const CONDITIONS = process.execArgv.flatMap((argument) => /^--conditions=(.+)$/.exec(argument)?.[1] ?? []);
 

@@ -3,8 +3,8 @@
 import { Buffer } from 'node:buffer';
 import { describe, expect, test } from 'vitest';
 import { type Address, type Connection, DiskError, type DiskFile, type World } from '#00-introduction/world.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { Simulation } from '#simulator/world/simulation.js';
 import { isLinux } from '#tests/harness/platform.node.js';
 import { testDirectory } from '#tests/harness/temp-directories.node.js';
@@ -20,7 +20,7 @@ interface Environment {
 const ENVIRONMENTS: Record<string, () => Environment> = {
   'the real world': () => {
     const dir = testDirectory();
-    return { world: realWorld({ log: new RealLog({ write: () => {} }) }), dir, settle: (promise) => promise };
+    return { world: realWorld({ log: SILENT_LOG }), dir, settle: (promise) => promise };
   },
   'the simulated world': () => {
     const simulation = new Simulation({ seed: 11 });

@@ -9,8 +9,8 @@ import { bufferSource } from '#20-data-files/io/byte-source.js';
 import { readTxnLog } from '#20-data-files/txn-log-reader.js';
 import { ChannelError, QuorumChannel } from '#29-zab/channel/quorum-channel.js';
 import { epochZxid, PacketType } from '#29-zab/quorum-packets.js';
-import { RealLog } from '#runtime/node/real-log.node.js';
 import { realWorld } from '#runtime/node/real-world.node.js';
+import { SILENT_LOG } from '#runtime/silent-log.js';
 import { VotingPeer } from '#simulator/cluster/election/voting-peer.js';
 import { encodeInt, encodeRawPacket } from '#tests/fixtures/raw-packets.js';
 import { createNode } from '#tests/fixtures/sample-log.js';
@@ -86,7 +86,7 @@ interface Follower {
 /** Starts server 1 after servers 2 and 3, which only vote, have elected server 3. */
 async function startFollower({ name, release }: ServerUnderTest): Promise<Follower> {
   const zoo = await EnsembleUnderTest.plan([1, 2, 3], [], { ...GENEROUS_LIMITS, preAllocSize: '64' });
-  const world = realWorld({ log: new RealLog({ write: () => {} }) });
+  const world = realWorld({ log: SILENT_LOG });
   const log = { zxid: zxid(0n), epoch: EPOCH };
   const voters = [2n, 3n].map((id) => new VotingPeer(world, { id: serverId(id), verifier: zoo.verifier, log }));
   const channels: QuorumChannel[] = [];
