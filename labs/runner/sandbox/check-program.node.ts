@@ -36,7 +36,7 @@ export function programFromSources(workspace: Workspace, lab: Lab, conditions: r
   };
 }
 
-export const LIMIT_FLAGS = [`--max-old-space-size=${MEMORY_LIMIT_MB}`, `--stack-trace-limit=${STACK_TRACE_LIMIT}`];
+const LIMIT_FLAGS = [`--max-old-space-size=${MEMORY_LIMIT_MB}`, `--stack-trace-limit=${STACK_TRACE_LIMIT}`];
 
 export const startProgram = (
   { root }: Workspace,
