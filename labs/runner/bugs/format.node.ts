@@ -79,7 +79,7 @@ export function formatExplanation({ theme }: BugContext, { bug, answer, wrong, r
   return [
     bold(bug.title),
     '',
-    ...formatParagraphs(theme, answer.misconception),
+    ...formatParagraphs(theme, `Misconception: ${answer.misconception}`),
     '',
     ...dim('  - buggy   + fixed').split('\n'),
     '',
