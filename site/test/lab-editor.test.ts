@@ -248,22 +248,25 @@ describeSite('a lab in the browser', (site) => {
     });
   });
 
-  test('work survives a reload, and moves to and from a file', async () => {
-    await site.visit(EDITOR, {}, async (page) => {
-      const file = {
-        name: 'mine.ts',
-        mimeType: 'text/plain',
-        buffer: Buffer.from('\ufeff// é <b>\r\nexport class ElectionRound {}\r\n'),
-      };
-      await page.locator('input[type="file"]').setInputFiles(file);
-      await page.locator('.cm-content').getByText('// é <b>').waitFor();
-      await page.reload();
-      await pageReady(page);
-      const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download').click()]);
-      expect(download.suggestedFilename()).toBe('election-round.ts');
-      expect(readFileSync(await download.path(), 'utf8')).toBe('// é <b>\nexport class ElectionRound {}\n');
-    });
-  });
+  test.each(['utf8', 'utf16le'] as const)(
+    'work survives a reload, and moves to and from a %s file',
+    async (encoding) => {
+      await site.visit(EDITOR, {}, async (page) => {
+        const file = {
+          name: 'mine.ts',
+          mimeType: 'text/plain',
+          buffer: Buffer.from('\ufeff// é <b>\r\nexport class ElectionRound {}\r\n', encoding),
+        };
+        await page.locator('input[type="file"]').setInputFiles(file);
+        await page.locator('.cm-content').getByText('// é <b>').waitFor();
+        await page.reload();
+        await pageReady(page);
+        const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download').click()]);
+        expect(download.suggestedFilename()).toBe('election-round.ts');
+        expect(readFileSync(await download.path(), 'utf8')).toBe('// é <b>\nexport class ElectionRound {}\n');
+      });
+    },
+  );
 
   test.each([
     ['', 'mine.ts is empty. Open your election-round.ts.'],

@@ -1,3 +1,4 @@
+import { legacyHookDecode } from '@exodus/bytes/encoding-lite.js';
 import { type ReactNode, useRef } from 'react';
 import type { LabData } from '../../plugins/lab-editor';
 import buttons from '../components/simulation/styles.module.css';
@@ -27,8 +28,7 @@ export default function FileActions({ lab, source, onReplace, onProblem }: Props
   };
   const open = async (file: File): Promise<void> => {
     if (file.size > MAX_FILE_BYTES) return onProblem(`${file.name} is too large for a lab file. The limit is 500 kB.`);
-    const text = decodeText(new Uint8Array(await file.arrayBuffer()));
-    if (text === null) return onProblem(`${file.name} is not UTF-8 text. Save it as UTF-8 and try again.`);
+    const text = legacyHookDecode(await file.arrayBuffer());
     // The picker is gone if the reader has left the page.
     if (picker.current === null) return;
     if (sharesExport(text, lab.starter)) replace(text.replace(/\r\n?/g, '\n'), file.name);
@@ -76,13 +76,4 @@ export function downloadText(fileName: string, text: string): void {
 function sharesExport(text: string, starter: string): boolean {
   const exported = starter.matchAll(/^export (?:\w+ )?(?:class|const|function) (\w+)/gm);
   return [...exported].some(([, name]) => new RegExp(`\\b(as|class|const|function)\\s+${name}\\b`).test(text));
-}
-
-/** @returns null for binary data and for other encodings */
-function decodeText(bytes: Uint8Array): string | null {
-  try {
-    return bytes.includes(0) ? null : new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch {
-    return null;
-  }
 }
