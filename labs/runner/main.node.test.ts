@@ -252,11 +252,6 @@ describe('usage errors', () => {
     expect(code).not.toBe(0);
   });
 
-  test('a flag that npm consumed', async () => {
-    const { err } = await run(['11', 'u3'], { npm_lifecycle_event: 'lab', npm_config_check: 'true' });
-    expect(err).toContain('npm run lab 11 -- --check u3');
-  });
-
   test('a misnamed lab file', async () => {
     const stray = workspace.labFile(lab, 'expiryQueue.ts');
     writeFileSync(stray, answer);
@@ -279,10 +274,12 @@ test('serve refuses a file that does not compile', async () => {
 });
 
 test.each([
+  [['11', 'u3'], 'npm_config_check', '11 -- --check …'],
+  [['11', 'solution'], 'npm_config_spoil', '11 solution -- --spoil …'],
   [['11', 'serve'], 'npm_config_dclientport', '11 serve -- -DclientPort'],
   [['11', 'serve', 'clientPort=2182'], 'npm_config_save_dev', '11 serve -- -D '],
   [['finale', 'serve'], 'npm_config_djute', 'finale serve -- -Djute'],
-])('%j does not start without the -D flag that npm took as %s', async (args, variable, advice) => {
+])('%j does not start without the flag that npm took as %s', async (args, variable, advice) => {
   const { code, err } = await run(args, { npm_lifecycle_event: 'lab', [variable]: 'true' });
   expect([code, err]).toEqual([2, expect.stringContaining(`run lab ${advice}`)]);
 });

@@ -10,8 +10,7 @@
 import { CommanderError } from 'commander';
 import { exitOnBrokenPipe } from '#runtime/node/broken-pipe.node.js';
 import { rejoinProperties } from '#runtime/node/typed-commands.node.js';
-import { explainSwallowedFlags } from './commands/npm-flags.node.js';
-import { COMMAND_FLAGS, createProgram, initialCwdLab, isLabName, normalizeArgs } from './commands/program.node.js';
+import { createProgram, initialCwdLab, normalizeArgs, rejectSwallowedLabFlags } from './commands/program.node.js';
 import { LabError, loadLabs, projectWorkspace } from './project.node.js';
 import { terminalTheme } from './report/terminal.node.js';
 import { wrap } from './report/theme.js';
@@ -25,10 +24,8 @@ try {
   const args = rejoinProperties(process.argv.slice(2));
   const cwdLab = initialCwdLab(labs);
   const lab = cwdLab ?? lastLab(projectWorkspace, labs);
-  const hints = { isLab: (arg: string) => isLabName(labs, arg), lab: lab && String(Number(lab.number)) };
-  const swallowed = explainSwallowedFlags(COMMAND_FLAGS, args, process.env, hints);
-  if (swallowed !== null) throw new LabError(swallowed);
   const program = createProgram(labs);
+  rejectSwallowedLabFlags(program, args, labs);
   await program.parseAsync(normalizeArgs(args, labs, cwdLab, lab), { from: 'user' });
 } catch (error) {
   if (error instanceof LabError) {

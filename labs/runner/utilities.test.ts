@@ -6,7 +6,6 @@ import { median } from '#runtime/median.js';
 import { formatGrowth, logLogSlope } from './checks/bench-checks.js';
 import { formatCsvLine } from './classroom/csv.js';
 import { readSeeds } from './classroom/seeds.node.js';
-import { explainSwallowedFlags } from './commands/npm-flags.node.js';
 import { normalizeArgs } from './commands/program.node.js';
 import type { Lab } from './project.node.js';
 import { formatValue } from './report/format-value.js';
@@ -74,50 +73,6 @@ describe('normalizeArgs', () => {
     expect(() => normalizeArgs(['77'], LABS, null)).toThrow(
       'There is no lab "77". Available labs: 04 (04-serialization), 11',
     );
-  });
-});
-
-describe('flags that npm consumes', () => {
-  const npm = { npm_lifecycle_event: 'lab' };
-  const known = { isLab: (word: string) => word === '11' || word === '4', lab: null };
-  const consumed = (...flags: string[]) => ({
-    ...npm,
-    ...Object.fromEntries(flags.map((flag) => [`npm_config_${flag}`, 'true'])),
-  });
-  const all = ['check', 'seed', 'lab', 'seeds', 'spoil', 'json'];
-
-  test.each([
-    [['11', 'u3'], ['check'], '11 -- --check u3'],
-    [['11', 's4', '4001'], ['check', 'seed'], '11 -- --check s4 --seed 4001'],
-    [['11', 'solution'], ['spoil'], '11 solution -- --spoil'],
-    [['11'], ['check'], '11 -- --check s1'],
-    [[], ['json'], '-- --json'],
-    [['class', 'all/of/them', '11', 'my/seeds'], ['lab', 'seeds'], '-- class all/of/them --lab 11 --seeds my/seeds'],
-    [['11', 's1 s2'], ['check'], '11 -- --check s1,s2'],
-    [['class', 'My Class', 'a\\seeds'], ['seeds'], '-- class "My Class" --seeds a\\seeds'],
-    [['doctor'], ['json'], '-- doctor --json'],
-    [['s4'], ['check'], 'NN -- --check s4'],
-  ])('%j and %j: npm run lab %s', (args, flags, command) => {
-    expect(explainSwallowedFlags(all, args, consumed(...flags), known)).toContain(`\n    npm run lab ${command}\n`);
-  });
-
-  test('a missing lab number defaults to the current lab, or else to a placeholder', () => {
-    const message = explainSwallowedFlags(all, ['s4'], consumed('check'), { ...known, lab: '11' });
-    expect(message).toContain('npm did not pass on --check');
-    expect(message).toContain('npm run lab 11 -- --check s4\n');
-    expect(message).not.toContain('NN');
-    expect(explainSwallowedFlags(all, ['s4'], consumed('check'), known)).toContain('Replace NN with the lab number.');
-  });
-
-  test('a value that npm consumed is restored', () => {
-    expect(explainSwallowedFlags(all, ['11'], { ...npm, npm_config_seed: '7' }, known)).toContain(
-      'npm run lab 11 -- --seed 7\n',
-    );
-  });
-
-  test('nothing is reported if npm consumed no flag or is not the caller', () => {
-    expect(explainSwallowedFlags(all, ['11'], npm, known)).toBeNull();
-    expect(explainSwallowedFlags(all, ['11'], { npm_config_check: 'true' }, known)).toBeNull();
   });
 });
 

@@ -13,34 +13,12 @@ import { doctor } from './doctor.node.js';
 import { diff, reset, solution, update } from './file-commands.node.js';
 import { hint } from './hint.node.js';
 import { list } from './list.node.js';
-import { GLOBAL_COMMANDS } from './npm-flags.node.js';
 import { picture } from './picture.node.js';
 import { gradeStarted, run, watch } from './run.node.js';
 import type { WrongFlags } from './wrong.node.js';
 
-/** The flags that npm could consume. */
-export const COMMAND_FLAGS = [
-  'json',
-  'check',
-  'seed',
-  'step',
-  'with',
-  'seeds',
-  'lab',
-  'out',
-  'spoil',
-  'ascii',
-  'whole',
-  'all',
-  'without',
-  'vs',
-  'rounds',
-  'seconds',
-  'profile',
-  'uncapped',
-  'port',
-  'fsync-ms',
-];
+/** Commands that precede the lab number or take none. */
+const GLOBAL_COMMANDS = new Set(['class', 'autograder', 'gradescope', 'finale', 'list', 'all', 'doctor', 'help']);
 
 const UNCAPPED = ['--uncapped', 'do not cap an unsafe answer at half of the points'] as const;
 
@@ -265,6 +243,15 @@ export function createProgram(labs: readonly Lab[]): Command {
   return program;
 }
 
+/** Call it before parsing: npm leaves a flag's value among the arguments, where it would look like a command. */
+export function rejectSwallowedLabFlags(program: Command, args: readonly string[], labs: readonly Lab[]): void {
+  const { commands } = program;
+  const isCommand = (word: string): boolean => commands.some((command) => command.name() === word);
+  const words = args.slice(0, 2).filter((word, at) => isCommand(word) || (at === 0 && isLabName(labs, word)));
+  const flags = commands.flatMap(({ options }) => options.flatMap(({ long }) => long ?? []));
+  rejectSwallowedFlags(program, ['lab', ...words].join(' '), flags);
+}
+
 async function rejectSwallowedServerFlags(command: Command, words: string): Promise<void> {
   // Imported lazily: it loads the server's settings.
   const { propertyFlags } = await import('#commands/server/property-flags.js');
@@ -310,7 +297,7 @@ function rejectPath(words: readonly string[], labs: readonly Lab[]): void {
 }
 
 /** Whether an argument looks like a lab name. The lab may not exist. */
-export const isLabName = (labs: readonly Lab[], arg: string): boolean =>
+const isLabName = (labs: readonly Lab[], arg: string): boolean =>
   /^\d+$/.test(arg) || labs.some((lab) => namesOf(lab).includes(arg));
 
 /** The lab in whose directory npm was run. */
@@ -335,5 +322,3 @@ function parseSeed(text: string): number {
   if (/^\d+$/.test(text)) return Number(text);
   throw new InvalidArgumentError('The seed must be a whole number.');
 }
-
-export { LabError };
