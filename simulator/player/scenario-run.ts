@@ -67,7 +67,8 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       network: { ...IDEAL_NETWORK, ...scenario.network },
       config: scenario.config?.(choice) ?? {},
     });
-    zoo.wrapDisk = (disk) => storyDisk(disk, () => zoo.server);
+    let isFsyncTimed = false;
+    zoo.wrapDisk = (disk) => storyDisk(disk, () => isFsyncTimed);
     const { tailMs = DEFAULT_TAIL_MS } = scenario;
     super(zoo.simulation, scenario, options, { maxFrames: MAX_FRAMES, tailMs, idleTimeoutMs: IDLE_TIMEOUT_MS });
     this.scenario = scenario;
@@ -81,6 +82,9 @@ export class ScenarioRun extends ScriptedRun<RunEntry, Frame, Action> {
       choice,
       connect: (name) => this.connect(name),
       wait: (durationMs) => this.wait(durationMs),
+      timeFsyncs: () => {
+        isFsyncTimed = true;
+      },
       narrate: (machine, text, step) => this.add({ kind: 'program', atMs: zoo.simulation.nowMs, machine, text, step }),
     };
   }

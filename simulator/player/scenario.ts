@@ -44,6 +44,8 @@ export interface ScenarioContext {
   /** Connects a client, which the reader can then send commands through. */
   connect(name: string): Promise<ZooKeeper>;
   wait(durationMs: number): Promise<void>;
+  /** From now on, an fsync of the log takes time. Until then, it is part of the step that causes it. */
+  timeFsyncs(): void;
   readonly narrate: Narrate;
 }
 

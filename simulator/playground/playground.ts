@@ -99,7 +99,7 @@ export class Playground {
     const seed = servers > 1 ? ENSEMBLE_SEED : STANDALONE_SEED;
     this.zoo = new SimulatedEnsemble({ seed, participants: servers, isStandalone: servers === 1, server });
     const { simulation, members } = this.zoo;
-    for (const member of members) member.wrapDisk = (disk) => storyDisk(disk, () => member.server);
+    for (const member of members) member.wrapDisk = storyDisk;
     const addresses = serverNames(servers).map((name) => `${name}:${CLIENT_PORT}`);
     this.terminals = SHELLS.map((name) => new Terminal(simulation, name, addresses));
     this.clientTranscript = new Transcript(simulation, CLIENT_PORT);

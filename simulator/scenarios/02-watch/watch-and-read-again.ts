@@ -16,7 +16,7 @@ export const watchAndReadAgain: ServerStory = {
   clients: ['w1', 'w2'],
   choices: { watch: ['one-shot', 'persistent'] },
   network: { ...DEFAULT_NETWORK, splitProbability: 0, singleByteProbability: 0 },
-  async run({ zoo, choice, connect, wait, narrate }) {
+  async run({ zoo, choice, connect, wait, timeFsyncs, narrate }) {
     await zoo.start();
     const [w1, w2] = await Promise.all([connect('w1'), connect('w2')]);
     await w1.create('/payout');
@@ -36,6 +36,8 @@ export const watchAndReadAgain: ServerStory = {
     };
     if (!isOneShot) await w2.addWatch('/payout/config', { watch: onChange });
     await readAgain();
+    // Writes that wait for one fsync are applied together.
+    timeFsyncs();
     for (const batch of BATCHES) {
       w1.setData('/payout/config', batch).catch(ignore);
       await wait(2);

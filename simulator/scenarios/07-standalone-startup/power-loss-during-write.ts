@@ -15,13 +15,12 @@ export const powerLossDuringWrite: ServerStory = {
     'w1 changes /payout/config from batch=100 to batch=200. Power is lost during the fsync of the log. After the restart, w3 reads the node.',
   clients: ['w1', 'w3'],
   shows: { disk: true, log: true },
-  async run({ zoo, connect, wait, narrate }) {
+  async run({ zoo, connect, wait, timeFsyncs, narrate }) {
     await zoo.start();
     const w1 = await connect('w1');
     await w1.create('/payout');
     await w1.create('/payout/config', 'batch=100');
-    // After a recent read an fsync takes time (`storyDisk`), so the crash can be scheduled during the fsync.
-    await w1.getData('/payout/config');
+    timeFsyncs();
     const crashed = crashDuringNextSync(zoo);
     const writeResult = w1.setData('/payout/config', 'batch=200').then(
       () => 'ok',
@@ -40,7 +39,7 @@ export const powerLossDuringWrite: ServerStory = {
     question: 'The power fails in the middle of a write. Does the write survive?',
     opening:
       'w1 and w3 are clients. w1 is going to change /payout/config from batch=100 to batch=200, and w3 will read it afterward.',
-    start: after('getData', CONFIG),
+    start: after('create', CONFIG),
     scene: sceneOf({
       ...withLogRow('batch=200'),
       status: ({ client, call }) =>
@@ -59,7 +58,7 @@ export const powerLossDuringWrite: ServerStory = {
         })),
         ...faults(run),
         ...replyTo(run, write),
-        ...answerTo(run, callsTo(run, 'getData', CONFIG)[1], {
+        ...answerTo(run, callsTo(run, 'getData', CONFIG)[0], {
           OK: {
             why: 'Recovery drops an incomplete last record of the log, so a write is never half applied.',
           },
@@ -69,7 +68,7 @@ export const powerLossDuringWrite: ServerStory = {
     ending(run) {
       const error = callsTo(run, 'setData', CONFIG)[0]?.end?.error;
       return {
-        what: `w1 got ${error ?? 'OK'}, and after the restart w3 read ${callsTo(run, 'getData', CONFIG)[1]?.end?.value}.`,
+        what: `w1 got ${error ?? 'OK'}, and after the restart w3 read ${callsTo(run, 'getData', CONFIG)[0]?.end?.value}.`,
         why: 'A write without a reply may or may not survive, and either result is correct. With another seed, the run can end the other way.',
       };
     },

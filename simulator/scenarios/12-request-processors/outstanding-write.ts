@@ -15,11 +15,12 @@ export const outstandingWrite: ServerStory = {
   clients: ['w1', 'w2', 'w3'],
   choices: { power: ['stays', 'fails'] },
   shows: { disk: true, log: true },
-  async run({ zoo, choice, connect, wait, narrate }) {
+  async run({ zoo, choice, connect, wait, timeFsyncs, narrate }) {
     await zoo.start();
     const [w1, w2, w3] = await Promise.all(['w1', 'w2', 'w3'].map(connect));
     if (w1 === undefined || w2 === undefined || w3 === undefined) throw new Error('expected three workers');
     await w1.create('/payout');
+    timeFsyncs();
     zoo.machine.disk.faults.syncMs = [SYNC_MS, SYNC_MS];
     const create = (client: typeof w1, name: string): Promise<string> =>
       client.create('/payout/leader', name, { mode: CreateMode.ephemeral }).then(
@@ -27,8 +28,6 @@ export const outstandingWrite: ServerStory = {
         (error: unknown) => (error instanceof KeeperException ? errorCodeName(error.code) : String(error)),
       );
     const first = create(w1, 'w1');
-    // After a pipelined request an fsync takes time (`storyDisk`), in which the other clients' requests arrive.
-    w1.sync('/payout').catch(() => {});
     await wait(SECOND_CREATE_DELAY_MS);
     const second = create(w2, 'w2');
     const seen = await w3.exists('/payout/leader');

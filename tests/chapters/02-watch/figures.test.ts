@@ -82,12 +82,16 @@ test('the table of which change triggers which watch', async () => {
  */
 function outcome(seed: number, kind: string): Promise<string> {
   const zoo = new SimulatedServer({ seed, network: { ...IDEAL_NETWORK, ...watchAndReadAgain.network } });
-  zoo.wrapDisk = (disk) => storyDisk(disk, () => zoo.server);
+  let isFsyncTimed = false;
+  zoo.wrapDisk = (disk) => storyDisk(disk, () => isFsyncTimed);
   const run = watchAndReadAgain.run({
     zoo,
     choice: () => kind,
     connect: (name) => zoo.connect(name),
     wait: (durationMs) => new Promise((resolve) => void zoo.simulation.schedule(durationMs, resolve)),
+    timeFsyncs() {
+      isFsyncTimed = true;
+    },
     narrate() {},
   });
   return zoo.settle(run);
