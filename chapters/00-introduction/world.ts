@@ -247,8 +247,6 @@ export class DiskError extends Error {
 export interface Random {
   /** Returns an integer from 0 (inclusive) to `bound` (exclusive). @throws {RangeError} unless `bound` is 1 to 2^32 */
   integer(bound: number): number;
-  /** Returns a separate stream, whose draws do not change a seeded run. Absent if there is no seed. */
-  fork?(name: string): Random;
 }
 
 export interface Log {

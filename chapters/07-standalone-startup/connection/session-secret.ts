@@ -31,8 +31,7 @@ export class SessionSecret {
     this.disk = disk;
     this.path = `${dataDir}/${SESSION_SECRET_FILE}`;
     if (!disk.exists(this.path)) {
-      const source = random.fork?.(SESSION_SECRET_FILE) ?? random;
-      this.key = Buffer.from(Array.from({ length: 32 }, () => source.integer(0x100)));
+      this.key = Buffer.from(Array.from({ length: 32 }, () => random.integer(0x100)));
       return;
     }
     const text = disk.readFile(this.path).toString();
