@@ -16,7 +16,7 @@ const WRITES = 100;
 /** Returns a stopped server that has logged 100 writes, with a snapshot every 10 to 20. */
 async function stoppedServerWithData(): Promise<SimulatedServer> {
   // With this seed, the files have the names that retention.svg shows.
-  const zoo = new SimulatedServer({ seed: 1_736_225, config: { snapCount: 20 } });
+  const zoo = new SimulatedServer({ seed: 315_929, config: { snapCount: 20 } });
   await zoo.settle(zoo.start());
   const client = await zoo.settle(zoo.connect('w1'));
   await zoo.settle(client.create('/payout', 'batch=0'));

@@ -81,7 +81,7 @@ const DATA_DIR = '/data/version-2';
 /** Returns a crashed server that has logged fifty writes. */
 async function fiftyWrites(): Promise<{ zoo: SimulatedServer; names: string[]; newest: string }> {
   // With this seed, the files have the names that missing-log.svg shows.
-  const zoo = new SimulatedServer({ seed: 1849, config: { snapCount: 20 } });
+  const zoo = new SimulatedServer({ seed: 610, config: { snapCount: 20 } });
   await zoo.settle(zoo.start());
   const w1 = await zoo.settle(zoo.connect('w1'));
   await zoo.settle(w1.create('/payout'));
