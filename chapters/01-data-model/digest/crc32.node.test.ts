@@ -11,5 +11,5 @@ test('a checksum is the same when its long pieces go through the native function
   const ends = [7, 518, 1030, 1031, 4000, 5000];
   const crc = ends.reduce((sum, end, i) => updateCrc32(sum, bytes, ends[i - 1] ?? 0, end), CRC32_START);
   expect(finishCrc32(crc) >>> 0).toBe(expected);
-  expect(native.mock.calls.map(([piece]) => piece.length)).toEqual([512, 2969, 1000]);
+  expect(native.mock.calls.map(([piece]) => Buffer.byteLength(piece))).toEqual([512, 2969, 1000]);
 });
