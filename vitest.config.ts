@@ -9,6 +9,14 @@ import { isExhaustive } from './tests/harness/test-seed.node.js';
  */
 const GUARD_MS = isExhaustive ? 3_600_000 : 300_000;
 
+/**
+ * Node.js loads the implementation itself, because code that Vite has rewritten takes a third more CPU time. Watch mode and
+ * coverage see only what Vite loads.
+ */
+const isSingleRun = process.argv.includes('run') && !process.argv.includes('--coverage');
+const ROOT_PATTERN = import.meta.dirname.replaceAll('\\', '/').replace(/\W/g, '\\$&');
+const LOADED_BY_NODE = new RegExp(`^${ROOT_PATTERN}/(chapters|simulator)/(?!.*\\.test\\.ts)`);
+
 /** Vitest does not pass `--exclude` on to projects. */
 const inheritCliExclude: Plugin = {
   name: 'inherit-cli-exclude',
@@ -26,12 +34,14 @@ function project(test: NonNullable<TestProjectInlineConfiguration['test']>): Tes
       testTimeout: GUARD_MS,
       hookTimeout: GUARD_MS,
       env: { NODE_ENV: 'test' },
+      server: { deps: { external: isSingleRun && test.name !== 'mocking' ? [LOADED_BY_NODE] : [] } },
       ...test,
     },
   };
 }
 
 const isolated = testFilesOf('isolated', import.meta.dirname);
+const mocking = testFilesOf('mocking', import.meta.dirname);
 const servers = testFilesOf('servers', import.meta.dirname);
 
 export default defineConfig({
@@ -42,8 +52,14 @@ export default defineConfig({
     sequence: { sequencer: LongFirstSequencer },
     projects: [
       project({ name: 'isolated', include: isolated }),
+      project({ name: 'mocking', include: mocking }),
       project({ name: 'servers', include: servers, isolate: false }),
-      project({ name: 'shared', include: [TEST_FILES], exclude: [...isolated, ...servers], isolate: false }),
+      project({
+        name: 'shared',
+        include: [TEST_FILES],
+        exclude: [...isolated, ...mocking, ...servers],
+        isolate: false,
+      }),
     ],
   },
 });

@@ -8,9 +8,11 @@ import { longTests } from './long-tests.js';
 export const TEST_FILES: string = '{chapters,simulator,tests,bench,scripts,traces,labs/runner}/**/*.test.ts';
 
 /** The Vitest projects, in the order in which they run. Files share processes only within a group. */
-const TEST_GROUPS = ['isolated', 'servers', 'shared'] as const;
+const TEST_GROUPS = ['isolated', 'mocking', 'servers', 'shared'] as const;
 export type TestGroup = (typeof TEST_GROUPS)[number];
 
+/** Only a module that Vite has loaded can be replaced, or have its exports replaced. */
+const MOCKS_MODULES = /\bvi\.(?:mock|doMock|resetModules)\(|import \* as (\w+) .*\bvi\.spyOn\(\1\b/s;
 const SERVER_HARNESS = /['"]#tests\/harness\/describe-(?:servers|server-processes)\.js['"]/;
 const SIMULATES_OR_MOCKS = /['"]#simulator\/(?!world\/seeded-random)|-fixture\.js|\bvi\./;
 
@@ -27,6 +29,7 @@ const REAL_IO_IMPORTS: readonly RegExp[] = [
  * `servers` share with each other, and any other real I/O is `isolated`.
  */
 export function groupOf(path: string, source: string): TestGroup {
+  if (MOCKS_MODULES.test(source)) return 'mocking';
   if (path.endsWith('.node.test.ts')) return 'isolated';
   if (SERVER_HARNESS.test(source) && !SIMULATES_OR_MOCKS.test(source)) return 'servers';
   return REAL_IO_IMPORTS.some((pattern) => pattern.test(source)) ? 'isolated' : 'shared';

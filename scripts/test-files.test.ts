@@ -20,3 +20,12 @@ test.each(["import '#simulator/world/simulation.js';", "vi.stubEnv('A', '1');"])
     expect(groupOf('a.test.ts', `import '#tests/harness/describe-servers.js';\n${line}`)).toBe('isolated');
   },
 );
+
+// With `vi` spelled out, this file would be in that group itself.
+test.each([
+  ["MOCK.mock('node:fs');", 'mocking'],
+  ["import * as tree from '#tree.js';\nMOCK.spyOn(tree, 'walk');", 'mocking'],
+  ["import * as tree from '#tree.js';\nMOCK.spyOn(console, 'log');", 'shared'],
+])('a test with %j is in the group %s', (source, expected) => {
+  expect(groupOf('a.test.ts', source.replace('MOCK', 'vi'))).toBe(expected);
+});

@@ -3,6 +3,7 @@
 import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Command, InvalidArgumentError } from 'commander';
+import { createTempDirectory } from '#runtime/node/temp-directory.node.js';
 import { rejectSwallowedFlags } from '#runtime/node/typed-commands.node.js';
 import { formatTable } from '#runtime/table.js';
 import { missingPeersMessage, peersAreRequired } from '#tests/peers/peers.node.js';
@@ -63,6 +64,8 @@ function parseSeed(text: string): number {
 
 async function runPlan({ parts, includesPeerTests, omitted }: TestPlan): Promise<number> {
   if (!includesPeerTests) process.env.ZOOWALK_SKIP_PEERS = '1';
+  // Thousands of processes load the same modules. Each run has its own cache, so no run depends on another.
+  process.env.NODE_COMPILE_CACHE = createTempDirectory();
   const results: PartResult[] = [];
   for (const stage of stagesOf(parts)) results.push(...(await runInParallel(stage)));
 

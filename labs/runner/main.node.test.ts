@@ -40,7 +40,8 @@ interface Outcome {
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ');
 
 function run(args: readonly string[], environment: NodeJS.ProcessEnv = {}): Promise<Outcome> {
-  const env = { PATH: process.env.PATH, HOME: process.env.HOME, ...environment };
+  const { PATH, HOME, NODE_COMPILE_CACHE } = process.env;
+  const env = { PATH, HOME, NODE_COMPILE_CACHE, ...environment };
   const program = workspace.path('labs/runner/main.node.ts');
   return new Promise((resolve) => {
     execFile(

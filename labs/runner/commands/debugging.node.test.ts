@@ -22,7 +22,8 @@ let replayText: string;
 
 /** Starts Node.js, and collects both of its output streams. */
 function start(args: readonly string[]) {
-  const child = spawn(process.execPath, args, { cwd: workspace.root, env: { PATH: process.env.PATH } });
+  const { PATH, NODE_COMPILE_CACHE } = process.env;
+  const child = spawn(process.execPath, args, { cwd: workspace.root, env: { PATH, NODE_COMPILE_CACHE } });
   const closed = once(child, 'close').then(([code]) => code as number);
   children.push(child);
   let output = '';
