@@ -40,7 +40,7 @@ test('test:all runs every part that tests the product, with no cache or retries'
     '--sample',
   ]);
   expect(plan.parts.find(({ name }) => name === VITEST)).toMatchObject({
-    args: ['run', ...testsOfChecks.map((glob) => `--exclude=${glob}`)],
+    args: ['run', ...[...testsOfChecks, 'labs/runner/reference-checks.test.ts'].map((glob) => `--exclude=${glob}`)],
     env: { ZOOWALK_SERVERS: 'zoowalk' },
   });
   for (const glob of testsOfChecks) expect(globSync(glob), glob).not.toEqual([]);

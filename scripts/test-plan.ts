@@ -43,10 +43,13 @@ function basePlan({ all, exhaustive, peersAreRequired = false }: PlanOptions, ha
   return productPlan();
 }
 
+/** A part of what `labs:verify` does, for the runs that leave that out. */
+const REFERENCE_CHECKS = 'labs/runner/reference-checks.test.ts';
+
 /** Asks whether the product is right, and leaves it to the exhaustive run to ask whether the checks are. */
 function productPlan(): TestPlan {
   const descriptions = [
-    "the conformance tests' runs on Apache's server",
+    "the tests that run only on Apache's server",
     "the labs' other right and wrong answers, partial starters and mutants",
     'the cases of npm run bug',
     "the tests of the simulator's checkers and of the test harness",
@@ -57,7 +60,7 @@ function productPlan(): TestPlan {
   const plan = fullPlan(['--no-cache', '--quick', '--sample']);
   return {
     ...plan,
-    parts: withArguments(plan.parts, VITEST, excludeFlagsOf(testsOfChecks)).map((part) =>
+    parts: withArguments(plan.parts, VITEST, excludeFlagsOf([...testsOfChecks, REFERENCE_CHECKS])).map((part) =>
       part.name === VITEST ? { ...part, env: { ZOOWALK_SERVERS: 'zoowalk' } } : part,
     ),
     omitted: { descriptions, command: 'npm run test:exhaustive' },

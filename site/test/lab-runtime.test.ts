@@ -30,10 +30,13 @@ async function grade(lab: Lab, source: string, selection: Partial<CheckSelection
   return collector.finish(null);
 }
 
-describe.each(labs)('lab $number', (lab) => {
-  const { starter, simulations } = dataOf(lab);
+/** `labs:verify` grades every reference. These stand for Buffer, a standalone server, an election and a small protocol. */
+const SAMPLE = ['04', '11', '15', '28'].map((number) => findLab(labs, number));
 
-  test('the starter fails only at a line that throws, or else on a budget with a timeline', async () => {
+test.each(labs)(
+  'the starter of lab $number fails only at a line that throws, or else on a budget with a timeline',
+  async (lab) => {
+    const { starter } = dataOf(lab);
     const run = await grade(lab, starter, { slowChecks: hasSlowStarter(lab.manifest) ? ['m1'] : null });
     if (hasSlowStarter(lab.manifest)) {
       expect(firstFailure(run)).toMatchObject({ id: 'm1', timeline: { lanes: expect.any(Array) } });
@@ -42,7 +45,11 @@ describe.each(labs)('lab $number', (lab) => {
     expect(run.checks.filter(({ state }) => state === 'failed')).toEqual([]);
     const { place } = firstFailure(run)?.failure ?? {};
     expect(starter.split('\n')[(place?.line ?? 0) - 1]).toContain('throw new Error(');
-  });
+  },
+);
+
+describe.each(isExhaustive ? labs : SAMPLE)('lab $number', (lab) => {
+  const { starter, simulations } = dataOf(lab);
 
   test('the reference passes the unit checks and the first simulated check', async () => {
     const { checks } = await grade(lab, starter, { only: [] });

@@ -5,6 +5,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { LAB_LIBRARY } from '../../labs/runner/grading/import-rule.js';
 import { checkTypes } from '../../labs/runner/grading/types-layer.node.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, readText } from '../../labs/runner/project.node.js';
+import { isExhaustive } from '../../tests/harness/test-seed.node.js';
 import { collectSourceFiles } from '../generate/lab-compiler.js';
 import { LabLanguageService } from '../src/lab/types/language-service.js';
 
@@ -19,7 +20,10 @@ const referenceOf = (lab: Lab): string => readText(workspace.referenceFile(lab))
 const serviceOf = (lab: Lab): LabLanguageService =>
   new LabLanguageService(files, { ...lab, starter: starterOf(lab) }, registry);
 
-test.each(labs)('the starter of lab $number has no errors, and its reference passes', (lab) => {
+/** `labs:verify` checks the types of every lab. */
+const SAMPLE = ['04', '15', '33'].map((number) => findLab(labs, number));
+
+test.each(isExhaustive ? labs : SAMPLE)('the starter of lab $number has no errors, and its reference passes', (lab) => {
   const service = serviceOf(lab);
   expect(service.diagnose(starterOf(lab))).toEqual([]);
   expect(service.check(referenceOf(lab))).toBeNull();

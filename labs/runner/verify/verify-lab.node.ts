@@ -63,11 +63,10 @@ export async function verifyLab(
   const program = await bundleForShortRuns(workspace, lab);
   const dropIns = dropInAnswers(workspace, lab, texts);
   const fullCheck = async (): Promise<BlockingError | null> => checkTypes(workspace, lab, []);
-  // One answer takes no shortcuts: it is graded exactly like a learner's file, which is slower than with the bundle.
-  const likeALearners = depth === 'full' ? REFERENCE_ANSWER : STARTER;
   for (const each of cases) {
+    // One answer takes no shortcuts: it is graded exactly like a learner's file, which is slower than with the bundle.
     const options: RunnerOptions =
-      each.name === likeALearners
+      each.name === REFERENCE_ANSWER && depth === 'full'
         ? { checkTypes: fullCheck }
         : { program, checkTypes: dropIns.has(each.text) ? async () => null : fullCheck };
     const runner = new CheckRunner(workspace, lab, [], options);
