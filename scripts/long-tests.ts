@@ -86,6 +86,8 @@ export const testsOfChecks: readonly string[] = [
   'simulator/cluster/ensemble/ensemble-defects.test.ts',
   'simulator/recipes/recipe-defects.test.ts',
   'tests/{differential,harness}/*.test.ts',
+  // These run only Apache's server.
+  'tests/chapters/26-monitoring/apache-{jmx.node,messages}.test.ts',
   'labs/runner/verify/*.node.test.ts',
   'labs/runner/bench/noise.node.test.ts',
   'traces/exercise/*.node.test.ts',

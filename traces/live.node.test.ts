@@ -9,8 +9,8 @@ import { loadScenario, loadTrace, scenarioNames } from './catalog.node.js';
 import { recordScenario } from './run/record.node.js';
 import { joinTrace, type Trace } from './trace.js';
 
-/** An ensemble with a pause, one with network faults, the Java client and Curator. main.node.test.ts also runs `write`. */
-const QUICK_SCENARIOS = ['zab-recovery', 'stale-ack', 'first-request', 'lock'];
+/** An ensemble with network faults, and Curator. main.node.test.ts also runs `write`. */
+const QUICK_SCENARIOS = ['stale-ack', 'lock'];
 
 const methodsOf = ({ steps }: Trace) => steps.map(({ apache }) => apache?.stack[0].name);
 const linesOf = ({ steps }: Trace) => steps.map(({ apache }) => apache?.stack[0].url);

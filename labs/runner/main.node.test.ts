@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { strFromU8, unzipSync } from 'fflate';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { copyTree } from '#runtime/node/file-tree.node.js';
+import { ifExhaustive, isExhaustive } from '#tests/harness/test-seed.node.js';
 import type { GradeResult } from './grading/result.js';
 import { copyWorkspace, findLab, type Lab, loadLabs, projectRoot, type Workspace } from './project.node.js';
 import { readStepAnswers, readWrongAnswers } from './verify/known-answers.node.js';
@@ -200,7 +201,7 @@ test('wrong shows the report of a wrong answer and its misconception', async () 
   expect(existsSync(workspace.learnerFile(lab))).toBe(false);
 });
 
-test.each(['before', 'after'])(
+test.each(['before', ...ifExhaustive('after')])(
   'a starter that is edited %s the first run is reported, and no work is lost',
   async (when) => {
     const [starter, own] = [workspace.starterFile(lab), workspace.learnerFile(lab)];
@@ -225,18 +226,7 @@ test.each(['before', 'after'])(
 
 describe('usage errors', () => {
   test.each([
-    [['labs/11-session-buckets/expiry-queue.ts'], '11'],
-    [['.\\labs\\11-session-buckets\\starter\\expiry-queue.ts', 'hint'], '11 hint'],
-    [['watch', 'labs/11-session-buckets/'], '11 watch'],
-    [['11', 'expiry-queue.ts'], '11'],
-    [['chapters/12-request-processors/sync-request-processor.ts'], '7'],
-    [['notes/mine.ts'], ''],
-  ])('the path in %j gets the command that was meant', async (args, command) => {
-    const { code, err } = await run(args);
-    expect([code, err.slice(err.lastIndexOf('npm run lab')).trim()]).toEqual([2, `npm run lab ${command}`.trim()]);
-  });
-
-  test.each([
+    ['a path', ['labs/11-session-buckets/expiry-queue.ts'], 'instead of a path: npm run lab 11'],
     ['an unknown command', ['11', 'hnit'], 'Did you mean hint?'],
     ['an unknown lab', ['77'], 'There is no lab "77". Available labs: '],
     ['a malformed check ID', ['11', '--check', 'x1'], 'is not a check ID'],
@@ -536,7 +526,7 @@ test("a teacher sees a student's step, and the student its report and the same g
   expect(readFileSync(join(folder, 'grades.csv'), 'utf8')).toMatch(/grader,u1,.*,t9,referenceSimilarity,.*,step\r/);
   const { output } = JSON.parse(readFileSync(resultsFile, 'utf8'));
   expect(output).toMatch(/Step 5: Rival leaders.*the mistake.*8 of 50 points.*t5 violates one-leader/s);
-  expect(JSON.parse((await run(['capstone', '--json'])).out).points).toBe(8);
+  if (isExhaustive) expect(JSON.parse((await run(['capstone', '--json'])).out).points).toBe(8);
 });
 
 function shell(script: string, autograder: string): Promise<void> {

@@ -5,6 +5,7 @@ import { type RunEntry, ScenarioRun } from '#simulator/player/scenario-run.js';
 import type { Action } from '#simulator/player/server-actions.js';
 import { scenarios } from '#simulator/player/server-scenarios.js';
 import type { ScheduledAction } from '#simulator/player/stepped-run.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
 function scenario(name: string): Scenario {
   const found = scenarios[name];
@@ -12,9 +13,13 @@ function scenario(name: string): Scenario {
   return found;
 }
 
-async function outcomes(name: string, choices: Readonly<Record<string, string>> = {}): Promise<Map<string, number>> {
+async function outcomes(
+  name: string,
+  choices: Readonly<Record<string, string>> = {},
+  seeds = 30,
+): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
-  for (let seed = 0; seed < 30; seed++) {
+  for (let seed = 0; seed < seeds; seed++) {
     const outcome = (await ScenarioRun.of(scenario(name), { seed, choices })).outcome ?? '';
     counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
   }
@@ -62,9 +67,10 @@ describe('scenario outcomes', () => {
   });
 
   test('a fuzzy snapshot restores the exact state with the log, and one that never existed without it', async () => {
-    const withLog = await outcomes('fuzzy-snapshot');
+    const seeds = isExhaustive ? 30 : 3;
+    const withLog = await outcomes('fuzzy-snapshot', {}, seeds);
     expect([...withLog.keys()]).toEqual(['w1 has 40 orders, w2 has 60']);
-    const without = await outcomes('fuzzy-snapshot', { 'transaction log': 'deleted' });
+    const without = await outcomes('fuzzy-snapshot', { 'transaction log': 'deleted' }, seeds);
     expect([...without.keys()]).toEqual(['w1 has 100 orders, w2 has 60']);
   });
 

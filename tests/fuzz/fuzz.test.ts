@@ -18,7 +18,7 @@ const faultyTargets = new URL('./faulty-targets.node.ts', import.meta.url);
 describe('mutated inputs', () => {
   const scale = isExhaustive ? 4 : 1;
   const targets = [
-    { target: 'server', inputs: 1000 * scale },
+    { target: 'server', inputs: isExhaustive ? 4000 : 250 },
     { target: 'client', inputs: 250 * scale },
     { target: 'decoder', inputs: 250 * scale },
     { target: 'log', inputs: 250 * scale },
@@ -43,7 +43,8 @@ describe('a failing target', () => {
     { target: 'floods', message: 'reaching memory limit', hangTimeoutMs: 60_000 },
     { target: 'leaks', message: 'uncaught outside the promise', hangTimeoutMs: 20_000 },
   ];
-  for (const { target, message, hangTimeoutMs } of faults) {
+  // The others take seconds to provoke.
+  for (const { target, message, hangTimeoutMs } of isExhaustive ? faults : faults.slice(0, 1)) {
     test(`is reported with the input when it ${target}`, async () => {
       const options = { target, inputs: 1000, seed: 1, input: null, hangTimeoutMs };
       const result = await runWithWatchdog(faultyTargets, options);

@@ -8,6 +8,9 @@ export const testSeed: number = parseSeed(process.env.ZOOWALK_TEST_SEED);
 /** Set by `npm run test:exhaustive`. An expensive test then adds its further seeds or variants. */
 export const isExhaustive: boolean = process.env.ZOOWALK_EXHAUSTIVE === '1';
 
+/** The further cases of a test, which repeat its first ones with other inputs. */
+export const ifExhaustive = <const T>(...cases: T[]): T[] => (isExhaustive ? cases : []);
+
 /** @throws {Error} if the string is not an integer */
 function parseSeed(text: string | undefined): number {
   if (!text) return DEFAULT_SEED;

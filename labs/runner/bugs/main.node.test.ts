@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { copyTree } from '#runtime/node/file-tree.node.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
 import { type RunResult, runProgram } from '#tests/processes/child-process.node.js';
 import { copyWorkspace, loadLabs, projectRoot } from '../project.node.js';
 
@@ -19,7 +20,7 @@ test.each([
   ['promise', 'invariant', 'Which invariant is violated?'],
   ['story', 'explain', 'The explanation reveals the bug'],
 ])('%s is an alias of %s', async (alias, command, message) => {
-  const { exitCode, stdout, stderr } = await runCase(command);
+  const { exitCode, stdout, stderr } = await runCase(alias);
   expect(stdout + stderr).toContain(message);
-  expect(await runCase(alias)).toMatchObject({ exitCode, stdout, stderr });
+  if (isExhaustive) expect(await runCase(command)).toMatchObject({ exitCode, stdout, stderr });
 });

@@ -5,7 +5,7 @@ import { basePlanOf, createSweepPlans } from '#simulator/cluster/ensemble/sweep.
 import { SWEEP_SCHEDULES } from '#simulator/cluster/ensemble/sweep-schedules.js';
 import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
-const RUNS_IN_CI = 250;
+const RUNS_IN_CI = 100;
 
 /** What a server logs within the window. A change to the servers can shift that moment. */
 const SUBJECTS = {

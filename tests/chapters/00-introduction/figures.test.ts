@@ -134,7 +134,7 @@ describe('scenario outcomes over 100 seeds', () => {
       const zoo = new SimulatedServer({ seed, ...options });
       const connect = (name: string) => zoo.connect(name, { sessionTimeoutMs: 10_000 });
       const wait = (durationMs: number) => new Promise<void>((resolve) => zoo.simulation.schedule(durationMs, resolve));
-      const result = scenario.run({ zoo, choice, connect, wait, narrate: () => {} });
+      const result = scenario.run({ zoo, choice, connect, wait, timeFsyncs() {}, narrate: () => {} });
       results.push(await zoo.settle(result));
     }
     return results;

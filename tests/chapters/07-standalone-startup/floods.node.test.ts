@@ -171,7 +171,8 @@ describe.each(SEEDS)('with seed %i', (seed) => {
     const checkLeader = await startWellBehaved(leaderClient, leader.port, 'leader');
     const checkFollower = await startWellBehaved(followerClient, follower.port, 'follower');
     const check = () => Promise.all([checkLeader(), checkFollower()]);
-    for (const name of shuffled(OPERATION_NAMES, random)) {
+    // The standalone server has had every flood.
+    for (const name of shuffled(OPERATION_NAMES, random).slice(0, isExhaustive ? undefined : 8)) {
       for (const server of isExhaustive ? servers : [random.pick(servers)])
         await expectServiceDuring(name, server, random.fork(String(servers.indexOf(server))), check);
     }

@@ -6,12 +6,14 @@ import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { readMetric } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
+import { ifExhaustive, isExhaustive } from '#tests/harness/test-seed.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { readConvergedTree } from '#tests/processes/converged-tree.node.js';
 import { EnsembleUnderTest, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
 import { EnsembleLoad } from '#tests/workloads/ensemble-load.node.js';
 
-const KILLS = 7;
+/** Three kills include a leader, a long absence and a lost disk. */
+const KILLS = isExhaustive ? 7 : 3;
 /** More than the 500 proposals that a leader keeps in memory for a DIFF. */
 const LONG_ABSENCE_WRITES = 600;
 const SETTINGS = { tickTime: '200', initLimit: '50', syncLimit: '50', maxSessionTimeout: '20000' };
@@ -20,7 +22,7 @@ describeWithPeers([peers.apacheServer], 'members that are killed while clients w
   test.each<{ implementations: readonly Implementation[] }>([
     { implementations: ['ours', 'ours', 'apache'] },
     { implementations: ['ours', 'apache', 'apache'] },
-    { implementations: ['ours', 'apache', 'ours', 'apache', 'ours'] },
+    ...ifExhaustive({ implementations: ['ours', 'apache', 'ours', 'apache', 'ours'] }),
   ])('lose no acknowledged write: $implementations', async ({ implementations }) => {
     const ids = implementations.map((_, index) => index + 1);
     const start = (id: number) => zoo.start(id, implementations[id - 1] as Implementation);

@@ -6,6 +6,7 @@ import { readMetric } from '#tests/clients/four-letter-word.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { ifExhaustive } from '#tests/harness/test-seed.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
 import { readConvergedTree } from '#tests/processes/converged-tree.node.js';
@@ -52,7 +53,7 @@ async function expectToSurviveKills(
 describeWithPeers([peers.apacheServer], 'observers in a mixed ensemble', () => {
   test.each<Case>([
     { implementations: ['apache', 'apache', 'apache', 'ours', 'ours'] },
-    { implementations: ['ours', 'ours', 'ours', 'apache', 'apache'] },
+    ...ifExhaustive({ implementations: ['ours', 'ours', 'ours', 'apache', 'apache'] }),
   ])('keep serving when the leader or an observer is killed: $implementations', async (members) => {
     await using zoo = await EnsembleUnderTest.plan(VOTERS, OBSERVERS, SETTINGS);
     await expectToSurviveKills(zoo, members, ['leader', 4, 5]);
@@ -60,8 +61,8 @@ describeWithPeers([peers.apacheServer], 'observers in a mixed ensemble', () => {
   });
 
   test.each<Case>([
-    { implementations: ['apache', 'apache', 'apache', 'ours', 'ours'] },
     { implementations: ['apache', 'ours', 'ours', 'apache', 'ours'] },
+    ...ifExhaustive({ implementations: ['apache', 'apache', 'apache', 'ours', 'ours'] }),
   ])('use followers as observer masters: $implementations', async (members) => {
     const settings = { ...SETTINGS, observerMasterPort: `${await freePort()}` };
     await using zoo = await EnsembleUnderTest.plan(VOTERS, OBSERVERS, settings);

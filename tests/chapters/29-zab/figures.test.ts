@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { EnsembleRun } from '#simulator/player/ensemble-run.js';
 import { leaderCrash } from '#simulator/scenarios/29-zab/leader-crash.js';
 import { chapterText } from '#tests/harness/chapter-text.node.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
 const TEXT = chapterText('29-zab');
 /** The number of runs that the page shows. */
@@ -14,11 +15,13 @@ test("the client's result and the write's fate when the leader crashes", async (
   const countsByDelay = new Map<string, number[]>();
   for (const after of leaderCrash.choices?.['crashes after'] ?? []) {
     const outcomes: (string | null)[] = [];
-    for (let seed = 0; seed < SEEDS; seed++) {
+    // The text counts the runs of only one delay.
+    const seeds = isExhaustive || after === '6 ms' ? SEEDS : 10;
+    for (let seed = 0; seed < seeds; seed++) {
       outcomes.push((await EnsembleRun.of(leaderCrash, { seed, choices: { 'crashes after': after } })).outcome);
     }
     const counts = cases.map((each) => outcomes.filter((outcome) => outcome === each).length);
-    expect(counts.reduce((sum, count) => sum + count)).toBe(SEEDS);
+    expect(counts.reduce((sum, count) => sum + count)).toBe(seeds);
     countsByDelay.set(after, counts);
   }
   const occurs = cases.map((_, index) => [...countsByDelay.values()].some((counts) => counts[index] !== 0));

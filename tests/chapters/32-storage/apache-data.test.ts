@@ -19,6 +19,7 @@ import type { ServerProcess } from '#tests/harness/describe-server-processes.js'
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { proves } from '#tests/harness/proves.js';
 import { testDirectory } from '#tests/harness/temp-directories.node.js';
+import { ifExhaustive } from '#tests/harness/test-seed.node.js';
 import { startApacheServer } from '#tests/peers/apache-server.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import {
@@ -56,9 +57,11 @@ function expectDigestsToMatch(dataDir: string, harmless = /truncating a torn wri
 
 describeWithPeers([peers.apacheServer], 'a data directory', () => {
   test.each<[writer: ServerName, other: ServerName, signal: NodeJS.Signals]>([
-    ['zoowalk', 'apache', 'SIGTERM'],
     ['zoowalk', 'apache', 'SIGKILL'],
-    ['apache', 'zoowalk', 'SIGKILL'],
+    ...ifExhaustive<[ServerName, ServerName, NodeJS.Signals]>(
+      ['zoowalk', 'apache', 'SIGTERM'],
+      ['apache', 'zoowalk', 'SIGKILL'],
+    ),
   ])(
     'written by %s passes to %s, back, and over again, with each server stopped by %s',
     async (writer, other, signal) => {

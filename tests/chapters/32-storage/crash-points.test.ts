@@ -12,6 +12,7 @@ import { DATABASE_SETTINGS, SNAPSHOT_DIR } from '#tests/fixtures/data-dir-fixtur
 import { DatabaseWorkload, DataLossError } from '#tests/fixtures/database-workload.js';
 import { type DiskCall, interceptDisk, MUTATING_CALLS, READ_CALLS } from '#tests/fixtures/intercepted-disk.js';
 import { ModelHistory } from '#tests/fixtures/model-history.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
 /** Small limits, so that the log rolls and snapshots are taken often. */
 const SETTINGS = { ...DATABASE_SETTINGS, snapCount: 8, txnLogSizeLimitBytes: 900, preAllocSizeBytes: 512 };
@@ -253,10 +254,13 @@ async function runUntilStopped(
   if (failure instanceof DataLossError) throw failure;
 }
 
-test.each(Object.entries(SCENARIOS))('%s survives every fault at every step', async (_, scenario) => {
+/** In CI, the faults take turns, so that each step gets a third of them. */
+const STRIDE = isExhaustive ? 1 : 3;
+
+test.each(Object.entries(SCENARIOS))('%s survives faults at every step', async (_, scenario) => {
   let runs = 0;
-  for (const [name, fault] of Object.entries(FAULTS)) {
-    for (let step = 0, hasStep = true; hasStep; step++) {
+  for (const [index, [name, fault]] of Object.entries(FAULTS).entries()) {
+    for (let step = index % STRIDE, hasStep = true; hasStep; step += STRIDE) {
       try {
         hasStep = await runWithFault(scenario, fault, step);
       } catch (error) {
@@ -265,5 +269,5 @@ test.each(Object.entries(SCENARIOS))('%s survives every fault at every step', as
       runs++;
     }
   }
-  expect(runs).toBeGreaterThan(100);
+  expect(runs).toBeGreaterThan(100 / STRIDE);
 });

@@ -20,7 +20,7 @@ import { type ExitStatus, startZoowalkProcess, type ZoowalkProcess } from '#test
 import { PipelinedWriter, type WrittenNode } from '#tests/workloads/pipelined-writer.js';
 
 /** The kills per data directory. */
-const ROUNDS = 25;
+const ROUNDS = isExhaustive ? 25 : 9;
 const DIRECTORY_SEEDS = isExhaustive ? [1, 2, 3, 4] : [1];
 const WRITERS = 4;
 const DATA_BYTES = 1000;

@@ -13,6 +13,7 @@ import { createRequest } from '#tests/clients/requests.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { ifExhaustive } from '#tests/harness/test-seed.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { EnsembleUnderTest, GENEROUS_LIMITS, type Implementation } from '#tests/processes/ensemble-under-test.node.js';
 import { startZoowalkProcess } from '#tests/processes/zoowalk-process.node.js';
@@ -302,7 +303,7 @@ describeWithPeers([peers.apacheServer], "after and beside Apache's server", () =
 
   test.each([
     ['ours', { afterPromotion: 11, restoreStatus: 409, afterRestore: [11, 11] }],
-    ['apache', { afterPromotion: 1, restoreStatus: 200, afterRestore: [11, 0] }],
+    ...ifExhaustive(['apache', { afterPromotion: 1, restoreStatus: 200, afterRestore: [11, 0] }]),
   ] as const)("two procedures make only Apache's replicas diverge: %s", async (implementation, expected) => {
     await using zoo = await operate({ syncEnabled: 'false', reconfigEnabled: 'true', skipACL: 'yes' }, [4]);
     const leader = await zoo.startAll([1, 2], implementation);

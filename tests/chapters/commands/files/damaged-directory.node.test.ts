@@ -191,7 +191,7 @@ test.each<Setup>([
     expect((await startOn(repaired, { ...setup, allowsTtl: true })).isServing).toBe(true);
     outcomes.add(isExact ? 'exact' : 'not exact');
   });
-  await fc.assert(property, { numRuns: isExhaustive ? 500 : 100 });
+  await fc.assert(property, { numRuns: isExhaustive ? 500 : 40 });
   const expected = ['refused', 'exact', 'not exact', ...(setup.allowsTtl ? ['started'] : [])];
   // Only this setup reaches damage with which a server starts and warns.
   if (setup.allowsTtl && setup.isMember && setup.hasDigests) expected.push('warned');

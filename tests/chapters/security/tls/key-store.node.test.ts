@@ -10,6 +10,7 @@ import { SeededRandom } from '#simulator/world/seeded-random.js';
 import { CertificateAuthority } from '#tests/fixtures/certificates.node.js';
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { suiteDirectory } from '#tests/harness/temp-directories.node.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
 import { keytool } from '#tests/peers/java.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runProgram } from '#tests/processes/child-process.node.js';
@@ -123,7 +124,7 @@ describeWithPeers([peers.apacheServer], 'a Java key store', () => {
   test.each(TYPES)('in %s format, when corrupted, either loads or fails with an error that names the file', (type) => {
     const original = readFileSync(pathOf(`${type}.keys`));
     const random = new SeededRandom(11);
-    for (let i = 0; i < 200; i++) {
+    for (let i = 0; i < (isExhaustive ? 200 : 40); i++) {
       const bytes = Buffer.from(original.subarray(0, i % 2 === 0 ? original.length : random.integer(original.length)));
       for (let changes = 0; changes < 3 && bytes.length > 0; changes++) {
         bytes[random.integer(bytes.length)] = random.integer(256);
