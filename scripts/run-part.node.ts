@@ -41,7 +41,8 @@ export async function runPart(part: TestPart): Promise<PartResult> {
 
 type Outcome = Pick<PartResult, 'counts' | 'failures' | 'unsupported'>;
 
-let accountedCpuSeconds = 0;
+/** The launcher may have run npm ci. */
+let accountedCpuSeconds = endedChildrenCpuSeconds() ?? 0;
 
 /** The kernel adds a child's time to its parent's total when the child ends. */
 function cpuSecondsOfLastPart(): number | null {
