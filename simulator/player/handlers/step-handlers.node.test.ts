@@ -147,7 +147,7 @@ const remainingOperations: Scenario = {
   title: '',
   description: '',
   clients: ['w1', 'w2'],
-  async run({ zoo, connect, wait }) {
+  async run({ zoo, connect, wait, timeFsyncs }) {
     await zoo.start();
     const [w1, w2] = [await connect('w1'), await connect('w2')];
     const watcher = (): void => {};
@@ -172,6 +172,13 @@ const remainingOperations: Scenario = {
     await w2.delete('/a');
     await wait(3000);
     await w1.close();
+    // The connection breaks while a read waits behind a write.
+    timeFsyncs();
+    zoo.machine.disk.faults.syncMs = [40, 40];
+    void Promise.allSettled([w2.create('/b'), w2.exists('/b')]);
+    await wait(5);
+    zoo.simulation.network.breakConnections('w2', 'server');
+    await wait(3000);
     // w2 tries to reconnect while no server is listening.
     await zoo.stop();
     await wait(2000);

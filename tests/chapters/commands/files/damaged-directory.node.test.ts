@@ -16,7 +16,7 @@ import { ModelHistory } from '#tests/fixtures/model-history.js';
 import { operationArbitrary } from '#tests/fixtures/model-tree.js';
 import { runFilesCommand } from '#tests/fixtures/run-files-command.node.js';
 import { testDirectory } from '#tests/harness/temp-directories.node.js';
-import { isExhaustive } from '#tests/harness/test-seed.node.js';
+import { ifExhaustive, isExhaustive } from '#tests/harness/test-seed.node.js';
 
 type Files = Map<string, Buffer>;
 
@@ -151,12 +151,14 @@ function showsLaterTransaction(files: Files, history: ModelHistory, last: Zxid):
 }
 
 test.each<Setup>([
-  { isMember: false, hasDigests: true, allowsTtl: true },
-  { isMember: false, hasDigests: false, allowsTtl: true },
   { isMember: true, hasDigests: true, allowsTtl: true },
-  { isMember: true, hasDigests: false, allowsTtl: true },
+  { isMember: false, hasDigests: false, allowsTtl: true },
   { isMember: false, hasDigests: true, allowsTtl: false },
-  { isMember: true, hasDigests: true, allowsTtl: false },
+  ...ifExhaustive(
+    { isMember: false, hasDigests: true, allowsTtl: true },
+    { isMember: true, hasDigests: false, allowsTtl: true },
+    { isMember: true, hasDigests: true, allowsTtl: false },
+  ),
 ])('check agrees with the server, and repair is exact or says that it is not: %j', async (setup) => {
   const root = testDirectory();
   const history = await historyOf(setup);
@@ -191,7 +193,7 @@ test.each<Setup>([
     expect((await startOn(repaired, { ...setup, allowsTtl: true })).isServing).toBe(true);
     outcomes.add(isExact ? 'exact' : 'not exact');
   });
-  await fc.assert(property, { numRuns: isExhaustive ? 500 : 40 });
+  await fc.assert(property, { numRuns: isExhaustive ? 500 : 100 });
   const expected = ['refused', 'exact', 'not exact', ...(setup.allowsTtl ? ['started'] : [])];
   // Only this setup reaches damage with which a server starts and warns.
   if (setup.allowsTtl && setup.isMember && setup.hasDigests) expected.push('warned');
