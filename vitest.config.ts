@@ -34,6 +34,8 @@ function project(test: NonNullable<TestProjectInlineConfiguration['test']>): Tes
       testTimeout: GUARD_MS,
       hookTimeout: GUARD_MS,
       env: { NODE_ENV: 'test' },
+      // No core is free, so the collector's helper threads would only add CPU time.
+      execArgv: ['--single-threaded-gc'],
       server: { deps: { external: isSingleRun && test.name !== 'mocking' ? [LOADED_BY_NODE] : [] } },
       ...test,
     },

@@ -3,14 +3,14 @@ import { ensureDir, type Lab, type Workspace } from '../project.node.js';
 import { bundleChecks } from '../sandbox/check-bundle.node.js';
 import type { CheckProgram } from '../sandbox/check-program.node.js';
 
-/** V8's best compiler costs more time than it saves, and there is a cheaper one to fall back on. */
-const COMPILER_FLAG = '--no-turbofan';
+/** V8's best compiler costs more time than it saves, and so do the collector's threads while no core is free. */
+const V8_FLAGS = ['--no-turbofan', '--single-threaded-gc'];
 
 /** The bundle of the class grader, with a compile cache. A submission gets none, because it could poison the next one's. */
 export async function bundleForShortRuns(workspace: Workspace, lab: Lab): Promise<CheckProgram> {
   const program = await bundleChecks(workspace, lab);
   const cache = workspace.path('.scratch', 'compile-cache');
   ensureDir(cache);
-  const execArgv = [...program.execArgv, COMPILER_FLAG, `--allow-fs-read=${cache}`, `--allow-fs-write=${cache}`];
+  const execArgv = [...program.execArgv, ...V8_FLAGS, `--allow-fs-read=${cache}`, `--allow-fs-write=${cache}`];
   return { ...program, execArgv, env: { NODE_COMPILE_CACHE: cache } };
 }
