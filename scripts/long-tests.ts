@@ -81,13 +81,15 @@ export const longTests: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** The long tests that ask whether a check is right, not whether the product is. Only `npm run test:exhaustive` runs them. */
-export const testsOfChecks: readonly string[] = [
+/** The long tests that only `npm run test:exhaustive` runs. Most ask whether a check is right, not whether the product is. */
+export const exhaustiveTests: readonly string[] = [
   'simulator/cluster/ensemble/ensemble-defects.test.ts',
   'simulator/recipes/recipe-defects.test.ts',
   'tests/{differential,harness}/*.test.ts',
   // These run only Apache's server.
   'tests/chapters/26-monitoring/apache-{jmx.node,messages}.test.ts',
+  // secured-ensemble.node.test.ts has an Apache member too, with other certificates.
+  'tests/chapters/25-production-ensemble/apache-quorum-tls.test.ts',
   'labs/runner/verify/*.node.test.ts',
   'labs/runner/bench/noise.node.test.ts',
   'traces/exercise/*.node.test.ts',

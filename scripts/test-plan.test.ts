@@ -1,6 +1,6 @@
 import { globSync } from 'tinyglobby';
 import { expect, test } from 'vitest';
-import { longTests, testsOfChecks } from './long-tests.js';
+import { exhaustiveTests, longTests } from './long-tests.js';
 import { testParts, VITEST } from './test-parts.js';
 import { selectPlan, stagesOf, type TestPlan } from './test-plan.js';
 
@@ -40,10 +40,10 @@ test('test:all runs every part that tests the product, with no cache or retries'
     '--sample',
   ]);
   expect(plan.parts.find(({ name }) => name === VITEST)).toMatchObject({
-    args: ['run', ...[...testsOfChecks, 'labs/runner/reference-checks.test.ts'].map((glob) => `--exclude=${glob}`)],
+    args: ['run', ...[...exhaustiveTests, 'labs/runner/reference-checks.test.ts'].map((glob) => `--exclude=${glob}`)],
     env: { ZOOWALK_SERVERS: 'zoowalk' },
   });
-  for (const glob of testsOfChecks) expect(globSync(glob), glob).not.toEqual([]);
+  for (const glob of exhaustiveTests) expect(globSync(glob), glob).not.toEqual([]);
   expect(plan.omitted?.command).toBe('npm run test:exhaustive');
 });
 

@@ -1,5 +1,5 @@
 /** Decides what an invocation of `npm test`, `test:all` or `test:exhaustive` runs and omits. */
-import { longTests, testsOfChecks } from './long-tests.js';
+import { exhaustiveTests, longTests } from './long-tests.js';
 import { ANSWERS, type TestPart, testParts, VITEST } from './test-parts.js';
 
 export interface PlanOptions {
@@ -60,7 +60,7 @@ function productPlan(): TestPlan {
   const plan = fullPlan(['--no-cache', '--quick', '--sample']);
   return {
     ...plan,
-    parts: withArguments(plan.parts, VITEST, excludeFlagsOf([...testsOfChecks, REFERENCE_CHECKS])).map((part) =>
+    parts: withArguments(plan.parts, VITEST, excludeFlagsOf([...exhaustiveTests, REFERENCE_CHECKS])).map((part) =>
       part.name === VITEST ? { ...part, env: { ZOOWALK_SERVERS: 'zoowalk' } } : part,
     ),
     omitted: { descriptions, command: 'npm run test:exhaustive' },

@@ -1,6 +1,7 @@
 /** Tests how the grader contains and reports misbehaving files, in a copy of the project. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
 import { type GradeOptions, grade } from '../grading/grade.node.js';
 import { firstFailure, type GradeResult } from '../grading/result.js';
 import { checkTypes } from '../grading/types-layer.node.js';
@@ -82,35 +83,12 @@ describe('code that hangs', () => {
     expect(failed?.failure?.printed).toBe('here\n');
   });
 
-  test('in a loop that calls other functions, is located at the loop', async () => {
-    const text = answer.replace('while (this.waitMs(nowMs) === 0)', 'while (this.waitMs(nowMs) >= 0)');
-    const failed = firstFailure(await gradeSlow(text));
-    expect([failed?.id, failed?.failure?.kind]).toEqual(['u11', 'hang']);
-    expect(failed?.failure?.place?.line).toBe(lineOf(text, 'while (this.waitMs(nowMs) >= 0)'));
-  });
-
-  test('in a simulated run, is reported with the diagram and the seed', async () => {
-    const text = answer.replace(
-      '    const oldBucketMs',
-      '    while (timeoutMs === 20_000 && nowMs > 0) {}\n    const oldBucketMs',
-    );
-    const failed = firstFailure(await gradeSlow(text, ['s2']));
-    expect([failed?.id, failed?.failure?.kind, failed?.failure?.seed]).toEqual(['s2', 'hang', 2001]);
-    expect(failed?.failure?.place?.line).toBe(lineOf(text, 'while (timeoutMs === 20_000'));
-    expect(failed?.failure?.diagram[0]).toMatchObject({ from: 'alice', to: 'server' });
-  });
-
   test('in the differential test, is not accused of loading the reference', async () => {
     const text = answer.replace('    const oldBucketMs', '    while (timeoutMs === 999.75) {}\n    const oldBucketMs');
     const { obstacle, checks } = await gradeSlow(text, ['c1']);
     expect(obstacle).toBeNull();
     const failed = checks.find(({ state }) => state === 'failed');
     expect([failed?.id, failed?.failure?.kind]).toEqual(['c1', 'hang']);
-  });
-
-  test('while printing endlessly', async () => {
-    const failed = firstFailure(await gradeSlow(withPoll("while (this.intervalMs > 0) console.log('flood');")));
-    expect([failed?.id, failed?.failure?.kind]).toEqual(['u9', 'hang']);
   });
 
   test('while loading', async () => {
@@ -122,6 +100,34 @@ describe('code that hangs', () => {
     );
   });
 });
+
+// Each of these spins until its time limit.
+if (isExhaustive) {
+  describe('further code that hangs', () => {
+    test('in a loop that calls other functions, is located at the loop', async () => {
+      const text = answer.replace('while (this.waitMs(nowMs) === 0)', 'while (this.waitMs(nowMs) >= 0)');
+      const failed = firstFailure(await gradeSlow(text));
+      expect([failed?.id, failed?.failure?.kind]).toEqual(['u11', 'hang']);
+      expect(failed?.failure?.place?.line).toBe(lineOf(text, 'while (this.waitMs(nowMs) >= 0)'));
+    });
+
+    test('in a simulated run, is reported with the diagram and the seed', async () => {
+      const text = answer.replace(
+        '    const oldBucketMs',
+        '    while (timeoutMs === 20_000 && nowMs > 0) {}\n    const oldBucketMs',
+      );
+      const failed = firstFailure(await gradeSlow(text, ['s2']));
+      expect([failed?.id, failed?.failure?.kind, failed?.failure?.seed]).toEqual(['s2', 'hang', 2001]);
+      expect(failed?.failure?.place?.line).toBe(lineOf(text, 'while (timeoutMs === 20_000'));
+      expect(failed?.failure?.diagram[0]).toMatchObject({ from: 'alice', to: 'server' });
+    });
+
+    test('while printing endlessly', async () => {
+      const failed = firstFailure(await gradeSlow(withPoll("while (this.intervalMs > 0) console.log('flood');")));
+      expect([failed?.id, failed?.failure?.kind]).toEqual(['u9', 'hang']);
+    });
+  });
+}
 
 test.each([
   ['on the heap', 'all.push(new Array(10_000).fill(all.length))'],

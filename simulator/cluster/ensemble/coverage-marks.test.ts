@@ -5,8 +5,11 @@ import { runEnsemblePlan, shrinkEnsemblePlan } from '#simulator/cluster/ensemble
 import { createEnsemblePlan, type EnsemblePlan, formatPlan } from '#simulator/cluster/ensemble/ensemble-plan.js';
 import { createSwarmPlan } from '#simulator/cluster/ensemble/swarm-plan.js';
 import { proves } from '#tests/harness/proves.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
 const SEEDS = 120;
+/** The last test runs further ones until it has seen every mark. */
+const PLANS_IN_CI = 60;
 /** Few seeds leave a deposed leader anything to propose. This one expires the sessions that it no longer hears of. */
 const DEPOSED_LEADER: EnsemblePlan = {
   ...createEnsemblePlan(1, {
@@ -36,10 +39,14 @@ async function check(each: EnsemblePlan) {
 }
 
 // One test each, because on a slow machine they would together be taken for a hang.
-test.each(PLANS)('every invariant holds under the faults of plan %#', (plan) => check(plan));
+test.each(PLANS.slice(0, isExhaustive ? undefined : PLANS_IN_CI))(
+  'every invariant holds under the faults of plan %#',
+  (plan) => check(plan),
+);
 
 test('the plans reach every coverage mark', async () => {
   proves('ZB-07', 'ZB-15', 'SY-14');
-  for (const plan of PLANS) if (!passed.has(plan)) await check(plan);
-  expect(COVERAGE_MARKS.filter((mark) => !seen.has(mark))).toEqual([]);
+  const unseen = () => COVERAGE_MARKS.filter((mark) => !seen.has(mark));
+  for (const plan of PLANS) if (unseen().length > 0 && !passed.has(plan)) await check(plan);
+  expect(unseen()).toEqual([]);
 });

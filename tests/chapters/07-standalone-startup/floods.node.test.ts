@@ -126,7 +126,7 @@ describe('long watched paths cost only a connection, and not the server', () => 
     ],
   ];
 
-  test.each(cases)('%s', async (_, watch) => {
+  test.each(isExhaustive ? cases : cases.slice(1))('%s', async (_, watch) => {
     const smallProgram = ['--max-old-space-size=48', ...programArguments()];
     await using server = await startZoowalkProcess({ program: smallProgram, config: SETTINGS });
     using client = await openSession(server.port);

@@ -20,9 +20,11 @@ const SETTINGS = { tickTime: '200', initLimit: '50', syncLimit: '50', maxSession
 
 describeWithPeers([peers.apacheServer], 'members that are killed while clients write', () => {
   test.each<{ implementations: readonly Implementation[] }>([
-    { implementations: ['ours', 'ours', 'apache'] },
     { implementations: ['ours', 'apache', 'apache'] },
-    ...ifExhaustive({ implementations: ['ours', 'apache', 'ours', 'apache', 'ours'] }),
+    ...ifExhaustive(
+      { implementations: ['ours', 'ours', 'apache'] },
+      { implementations: ['ours', 'apache', 'ours', 'apache', 'ours'] },
+    ),
   ])('lose no acknowledged write: $implementations', async ({ implementations }) => {
     const ids = implementations.map((_, index) => index + 1);
     const start = (id: number) => zoo.start(id, implementations[id - 1] as Implementation);

@@ -9,6 +9,7 @@ import type { Reconfiguration } from '#10-client-cnxn/requests/request-arguments
 import { describeWithPeers } from '#tests/harness/describe-servers.js';
 import { eventually } from '#tests/harness/eventually.node.js';
 import { proves } from '#tests/harness/proves.js';
+import { ifExhaustive } from '#tests/harness/test-seed.node.js';
 import { peers } from '#tests/peers/peers.node.js';
 import { runZkCliCommand } from '#tests/peers/zk-cli.node.js';
 import { HANG_TIMEOUT_MS } from '#tests/processes/child-process.node.js';
@@ -28,7 +29,7 @@ const IDS = [1, 2, 3, 4];
 const other = (implementation: Implementation): Implementation => (implementation === 'ours' ? 'apache' : 'ours');
 
 describeWithPeers([peers.apacheServer, peers.zkCli], 'a mixed ensemble', () => {
-  test.each<{ leads: Implementation }>([{ leads: 'ours' }, { leads: 'apache' }])(
+  test.each<{ leads: Implementation }>([{ leads: 'ours' }, ...ifExhaustive({ leads: 'apache' })])(
     'reconfigures under write load, initially led by $leads',
     async ({ leads }) => {
       const implementations = new Map<number, Implementation>(IDS.map((id) => [id, id === 3 ? leads : other(leads)]));

@@ -18,6 +18,7 @@ import { unappliedProposal } from '#simulator/scenarios/29-zab/bugs/unapplied-pr
 import { twoLeaders } from '#simulator/scenarios/29-zab/two-leaders.js';
 import { claim, ENSEMBLE_CLAIMS, ensembleSubject } from '#tests/harness/ensemble-stories.js';
 import { StoryChecker } from '#tests/harness/story-checks.js';
+import { isExhaustive } from '#tests/harness/test-seed.node.js';
 
 const isKept = ({ storage }: LogCell): boolean => storage !== 'discarded';
 const isDurable = ({ storage }: LogCell): boolean => storage === 'durable' || storage === 'snapshot';
@@ -163,7 +164,7 @@ describe.each([
     expect(JSON.stringify(story)).not.toContain('That is a bug');
   });
 
-  test('stays true with other seeds and options', () => checker.checkVariations(subject, 2));
+  test('stays true with other seeds and options', () => checker.checkVariations(subject, isExhaustive ? 2 : 1));
   test('stays true when the reader interferes', () => checker.checkFaults(subject, 7));
 });
 
