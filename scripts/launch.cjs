@@ -47,7 +47,7 @@ function installPackages() {
   if (require('node:child_process').spawnSync('npm ci --include=dev --no-audit --no-fund', options).status === 0)
     return;
   rmSync(folder, { recursive: true, force: true });
-  fail('The packages could not be installed: fix the error above, and repeat your command.');
+  fail('The packages could not be installed: fix the error above, and try again.');
 }
 
 /** @returns {string | null} what is wrong with node_modules */
